@@ -18,7 +18,7 @@ run: ## Start everything locally and apply the examples; Ctrl-C stops it
 
 .PHONY: test
 test: ## Run the unit, integration and end-to-end tests
-	@ls /usr/lib/postgresql/*/bin/psql >/dev/null 2>&1 || command -v psql >/dev/null || echo "NOT TESTED HERE: that URIs log in with libpq (TestH13URI), which takes psql: install postgresql-client." >&2
+	@ls /usr/lib/postgresql/*/bin/psql >/dev/null 2>&1 || command -v psql >/dev/null || echo "NOT TESTED HERE: that URIs log in with libpq (TestURI), which takes psql: install postgresql-client." >&2
 	@./hack/test unit integration
 
 .PHONY: test-all

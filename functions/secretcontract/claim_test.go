@@ -8,9 +8,9 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/claimtest"
 )
 
-// TestClaimIsAhead verifies that the result of a check does not count for a new generation of a
+// TestClaimNewerThanComposite verifies that the result of a check does not count for a new generation of a
 // claim until the composite resource has the same spec.
-func TestClaimIsAhead(t *testing.T) {
+func TestClaimNewerThanComposite(t *testing.T) {
 	contract := object(t, xr, func(m map[string]any) { m["status"] = map[string]any{"observedGeneration": 4.0} })
 	type want struct {
 		Asked, Claimed float64

@@ -291,8 +291,8 @@ func TestBrokenInput(t *testing.T) {
 	}
 }
 
-// TestSameBytes verifies that the same request always has the same response.
-func TestSameBytes(t *testing.T) {
+// TestDeterministicOutput verifies that the same request always has the same response.
+func TestDeterministicOutput(t *testing.T) {
 	r := request(object(t, xr), object(t, checked))
 	o := proto.MarshalOptions{Deterministic: true}
 	var first []byte

@@ -59,8 +59,8 @@ func checkKept(t *testing.T, req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunction
 	}
 }
 
-// TestH44JunkAnywhere replaces each field of all observed objects with each kind of junk.
-func TestH44JunkAnywhere(t *testing.T) {
+// TestMalformedObservedState replaces each field of all observed objects with each kind of junk.
+func TestMalformedObservedState(t *testing.T) {
 	roots := func() map[string]*structpb.Struct {
 		r := everything()
 		r["xr"] = xr(with("spec.database", "a"), with("spec.owner", "b"), with("spec.secretName", "c"), with("spec.rotation.trigger", "d"))
@@ -87,8 +87,8 @@ func TestH44JunkAnywhere(t *testing.T) {
 	}
 }
 
-// FuzzH47RunFunction verifies that the function does not panic for any request.
-func FuzzH47RunFunction(f *testing.F) {
+// FuzzRunFunction verifies that the function does not panic for any request.
+func FuzzRunFunction(f *testing.F) {
 	seed := func(req *fnv1.RunFunctionRequest) {
 		b, err := proto.MarshalOptions{Deterministic: true}.Marshal(req)
 		if err != nil {

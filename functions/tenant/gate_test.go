@@ -45,7 +45,7 @@ func everythingWith(name string, mods ...mod) map[string]*structpb.Struct {
 	return all
 }
 
-func TestH46Gates(t *testing.T) {
+func TestCreationOrder(t *testing.T) {
 	all := []string{"credential+", "database+", "external-secret+"}
 	databaseWaits := []string{"credential+", "database", "external-secret+"}
 	credentialWaits := []string{"credential", "database+", "external-secret+"}
@@ -266,9 +266,9 @@ func TestH46Gates(t *testing.T) {
 	}
 }
 
-// TestOthersPassThrough verifies that the desired state of previous functions is kept, and that the
+// TestOtherResourcesPassThrough verifies that the desired state of previous functions is kept, and that the
 // Tenant waits for their resources.
-func TestOthersPassThrough(t *testing.T) {
+func TestOtherResourcesPassThrough(t *testing.T) {
 	req := request(xr(), everything())
 	req.Desired = &fnv1.State{
 		Composite: &fnv1.Resource{Resource: object(map[string]any{"status": map[string]any{"theirs": "x", "phase": "y"}})},
@@ -293,8 +293,8 @@ func TestOthersPassThrough(t *testing.T) {
 	}
 }
 
-// TestH47SameBytes verifies that the response does not depend on map order, time or random numbers.
-func TestH47SameBytes(t *testing.T) {
+// TestDeterministicOutput verifies that the response does not depend on map order, time or random numbers.
+func TestDeterministicOutput(t *testing.T) {
 	req := request(xr(), everythingWith("external-secret", without("status")))
 	var first string
 	for i := range 1000 {

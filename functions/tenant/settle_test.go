@@ -38,9 +38,9 @@ func TestStatusAfterConditions(t *testing.T) {
 	}
 }
 
-// TestNewSpecChangesNothing verifies that the conditions do not change when Crossplane updates the
+// TestSpecUpdateKeepsConditions verifies that the conditions do not change when Crossplane updates the
 // spec of a composed resource. This saves an update of the Tenant.
-func TestNewSpecChangesNothing(t *testing.T) {
+func TestSpecUpdateKeepsConditions(t *testing.T) {
 	rotated := xr(with("spec.rotation", map[string]any{"trigger": "2"}))
 	p := &plane{t: t, observed: everything()}
 	p.run(rotated)

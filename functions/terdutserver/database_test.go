@@ -281,9 +281,9 @@ func TestDatabaseLater(t *testing.T) {
 	}
 }
 
-// TestH45Requirements verifies that the function requires only objects that the spec refers to,
+// TestRequirements verifies that the function requires only objects that the spec refers to,
 // never Secrets, and that requirements do not change any more once they are known.
-func TestH45Requirements(t *testing.T) {
+func TestRequirements(t *testing.T) {
 	name := func(version, kind, name string) *fnv1.ResourceSelector {
 		return &fnv1.ResourceSelector{ApiVersion: version, Kind: kind, Namespace: ptr.To("ops"), Match: &fnv1.ResourceSelector_MatchName{MatchName: name}}
 	}

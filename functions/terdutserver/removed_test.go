@@ -9,10 +9,10 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 )
 
-// TestH46Removed removes a part of the spec of a TerdutServer that is ready. It must not be ready
+// TestNotReadyUntilRemovalIsApplied removes a part of the spec of a TerdutServer that is ready. It must not be ready
 // before the part is removed from the composed resource, or the resource is deleted. The observed
 // resources contain everything that is desired all the time.
-func TestH46Removed(t *testing.T) {
+func TestNotReadyUntilRemovalIsApplied(t *testing.T) {
 	teams := func(mods ...mod) mod {
 		return with("spec.teams", []any{teamSpec(append(mods, with("name", "platform"))...)})
 	}

@@ -100,9 +100,9 @@ func TestOpenBaoSecrets(t *testing.T) {
 	}
 }
 
-// TestH25ServiceAccountToken verifies that the provider requests a short-lived token for the
+// TestServiceAccountToken verifies that the provider requests a short-lived token for the
 // ServiceAccount of the provider config, and never sends its own token.
-func TestH25ServiceAccountToken(t *testing.T) {
+func TestServiceAccountToken(t *testing.T) {
 	k := v1alpha1.Kubernetes{AuthPath: "k8s", Role: "role", Audiences: []string{"bao"}}
 	none := v1alpha1.Kubernetes{AuthPath: "k8s", Role: "role", Audiences: []string{}}
 	cases := map[string]struct {

@@ -6,9 +6,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestH49InvisibleCharacters verifies the findings of PlainText, and that there are none without
+// TestInvisibleCharacters verifies the findings of PlainText, and that there are none without
 // it.
-func TestH49InvisibleCharacters(t *testing.T) {
+func TestInvisibleCharacters(t *testing.T) {
 	pem := "-----BEGIN THING-----\nQUJD\n-----END THING-----\n"
 	cases := map[string]struct {
 		format  Format

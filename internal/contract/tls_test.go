@@ -71,8 +71,8 @@ func ecKey(t testing.TB) *ecdsa.PrivateKey {
 	return key
 }
 
-// TestH51TLSMaterial verifies certificate chains, CA bundles and private keys.
-func TestH51TLSMaterial(t *testing.T) {
+// TestTLSMaterial verifies certificate chains, CA bundles and private keys.
+func TestTLSMaterial(t *testing.T) {
 	root := issue(t, "root", nil, ecKey(t), true, 1000)
 	oldRoot := issue(t, "old root", nil, ecKey(t), true, -1)
 	other := issue(t, "intermediate", &root, ecKey(t), true, 500)

@@ -19,9 +19,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
-// TestH25AuthToken verifies a static token with the documented policy: its expiry is reported, and
+// TestAuthToken verifies a static token with the documented policy: its expiry is reported, and
 // a new token is used.
-func TestH25AuthToken(t *testing.T) {
+func TestAuthToken(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	newToken := func() string {
@@ -65,9 +65,9 @@ func TestH25AuthToken(t *testing.T) {
 	deleteBaoSecret(t, s, pc)
 }
 
-// TestH25AuthKubernetes verifies Kubernetes auth with the ServiceAccount of the provider and, for a
+// TestAuthKubernetes verifies Kubernetes auth with the ServiceAccount of the provider and, for a
 // ProviderConfig, with one of the namespace.
-func TestH25AuthKubernetes(t *testing.T) {
+func TestAuthKubernetes(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	role := func(name, account, namespace string) {

@@ -16,9 +16,9 @@ import (
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 )
 
-// TestH43PermanentError verifies that the provider retries a permanent error at most once a minute.
+// TestPermanentError verifies that the provider retries a permanent error at most once a minute.
 // It takes longer than other tests, so it starts early.
-func TestH43PermanentError(t *testing.T) {
+func TestPermanentError(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	bao := observedBao(t, ns)

@@ -196,9 +196,9 @@ func TestCredentialRotation(t *testing.T) {
 	}
 }
 
-// TestRelease verifies that an object can be deleted without its server if its management policies
+// TestOrphan verifies that an object can be deleted without its server if its management policies
 // do not allow Delete.
-func TestRelease(t *testing.T) {
+func TestOrphan(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	newManager(t, ns)

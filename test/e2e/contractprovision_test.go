@@ -142,9 +142,9 @@ func composesSecret(t *testing.T, ns string, want bool) {
 	}
 }
 
-// TestProvisionTouchesNothingForeign verifies that an existing Secret is not changed, and that no
+// TestProvisionKeepsExistingSecret verifies that an existing Secret is not changed, and that no
 // record is written for it.
-func TestProvisionTouchesNothingForeign(t *testing.T) {
+func TestProvisionKeepsExistingSecret(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	const issuer = "https://a.example.org"
@@ -180,9 +180,9 @@ func TestProvisionTouchesNothingForeign(t *testing.T) {
 	}
 }
 
-// TestProvisionedByHand verifies that deleted parts of a provisioned Secret are recreated with the
+// TestProvisionedResourcesAreRecreated verifies that deleted parts of a provisioned Secret are recreated with the
 // same values.
-func TestProvisionedByHand(t *testing.T) {
+func TestProvisionedResourcesAreRecreated(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	const issuer = "https://a.example.org"

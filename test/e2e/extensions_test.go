@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestH15Extensions verifies that extensions are upgraded but never dropped, and that an
+// TestExtensions verifies that extensions are upgraded but never dropped, and that an
 // unavailable one does not affect the others.
-func TestH15Extensions(t *testing.T) {
+func TestExtensions(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	create(t, newTenant(ns, "orders", map[string]any{"deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "hstore", "version": "1.4"}}}))

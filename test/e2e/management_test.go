@@ -98,7 +98,7 @@ func pause(o client.Object) {
 
 func unpause(o client.Object) { meta.RemoveAnnotations(o, meta.AnnotationKeyReconciliationPaused) }
 
-func TestH40ObserveOnly(t *testing.T) {
+func TestObserveOnly(t *testing.T) {
 	ns := namespace(t)
 	bao := observedBao(t, ns)
 	name, path := named(ns), "observed/"+ns
@@ -160,7 +160,7 @@ func TestH40ObserveOnly(t *testing.T) {
 	}
 }
 
-func TestH40Pause(t *testing.T) {
+func TestPause(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	bao := observedBao(t, ns)

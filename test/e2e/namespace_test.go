@@ -87,9 +87,9 @@ func (n *deletedNamespace) check(t *testing.T) {
 	}
 }
 
-// TestH39NamespaceDeletion deletes namespaces with Tenants, also while the provider or Crossplane
+// TestNamespaceDeletion deletes namespaces with Tenants, also while the provider or Crossplane
 // is stopped.
-func TestH39NamespaceDeletion(t *testing.T) {
+func TestNamespaceDeletion(t *testing.T) {
 	stops := map[string]func(t *testing.T) (resume func()){
 		"Undisturbed":       nil,
 		"ProviderStopped":   freezeProvider,

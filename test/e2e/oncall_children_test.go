@@ -133,9 +133,9 @@ func post(t *testing.T, s *callServer, ns, secret string, integration int64) {
 	}
 }
 
-// TestH29ChildrenAndTeam verifies that a Team and its children can be deleted together in any
+// TestChildrenAndTeam verifies that a Team and its children can be deleted together in any
 // order, also with their namespace, and that nothing is left on the server.
-func TestH29ChildrenAndTeam(t *testing.T) {
+func TestChildrenAndTeam(t *testing.T) {
 	t.Parallel()
 	s := newCallServer(t)
 	const runs = 8
@@ -189,9 +189,9 @@ func TestH29ChildrenAndTeam(t *testing.T) {
 	}
 }
 
-// TestH34WebhookSecretLost verifies that a deleted webhook Secret is reported with an event. The
+// TestWebhookSecretLost verifies that a deleted webhook Secret is reported with an event. The
 // Integration must be recreated to get a new one.
-func TestH34WebhookSecretLost(t *testing.T) {
+func TestWebhookSecretLost(t *testing.T) {
 	t.Parallel()
 	s := newCallServer(t)
 	ns := namespace(t)

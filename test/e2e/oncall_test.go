@@ -122,9 +122,9 @@ func TestOnCallTeam(t *testing.T) {
 	noCredentials(t, ns)
 }
 
-// TestH41OnCallConsent verifies that a Team of another namespace needs permission in the provider
+// TestOnCallAllowedNamespaces verifies that a Team of another namespace needs permission in the provider
 // config, that no key leaves the provider's namespace, and that a forged status has no effect.
-func TestH41OnCallConsent(t *testing.T) {
+func TestOnCallAllowedNamespaces(t *testing.T) {
 	t.Parallel()
 	s, ns, tenant := onCallServer(t), namespace(t), namespace(t)
 	b, c, m := newBootstrap(ns, s.URL()), newOnCallConfig(ns), newTeam(tenant, "shop", ns)
@@ -226,9 +226,9 @@ func TestH41OnCallConsent(t *testing.T) {
 	noCredentials(t, tenant)
 }
 
-// TestH32OnCallRevoked verifies that a revoked key is not mistaken for a deleted team, and that the
+// TestOnCallRevoked verifies that a revoked key is not mistaken for a deleted team, and that the
 // message has the solution.
-func TestH32OnCallRevoked(t *testing.T) {
+func TestOnCallRevoked(t *testing.T) {
 	t.Parallel()
 	s, ns := onCallServer(t), namespace(t)
 	b, c, m := newBootstrap(ns, s.URL()), newOnCallConfig(ns), newTeam(ns, "platform", ns)
@@ -266,10 +266,10 @@ func TestH32OnCallRevoked(t *testing.T) {
 	}
 }
 
-// TestH39OnCallNamespace verifies that a namespace with a server's account, its provider config and
+// TestOnCallNamespace verifies that a namespace with a server's account, its provider config and
 // a Team can be deleted, with and without the server, and that a Team of another namespace can be
 // deleted afterwards.
-func TestH39OnCallNamespace(t *testing.T) {
+func TestOnCallNamespace(t *testing.T) {
 	t.Parallel()
 	for name, answers := range map[string]bool{"Answering": true, "Silent": false} {
 		t.Run(name, func(t *testing.T) {

@@ -97,10 +97,10 @@ func (s *deadlyServer) during(t *testing.T, part string, least int, f func()) {
 	s.met = nil
 }
 
-// TestH38OnCallKilled kills the provider at each write to an on-call server, before and after the
+// TestOnCallKilled kills the provider at each write to an on-call server, before and after the
 // server executes it. There must always be exactly one of each object, and nothing after the
 // deletion.
-func TestH38OnCallKilled(t *testing.T) {
+func TestOnCallKilled(t *testing.T) {
 	s := newDeadlyServer(t)
 	ns := namespace(t)
 	b, c, m := newBootstrap(ns, s.endpoint), newOnCallConfig(ns), newTeam(ns, "ops", ns)

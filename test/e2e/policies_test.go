@@ -68,9 +68,9 @@ func (r *policyRow) set(t *testing.T, own bool) {
 	}
 }
 
-// TestH40Policies verifies all combinations of pause, management policies and deletion policy. The
+// TestManagementPolicies verifies all combinations of pause, management policies and deletion policy. The
 // provider writes only if all of them allow it.
-func TestH40Policies(t *testing.T) {
+func TestManagementPolicies(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	passwordSecret(t, ns, "password")
@@ -197,9 +197,9 @@ func TestH40Policies(t *testing.T) {
 	}
 }
 
-// TestH40UnknownPolicies verifies that unknown policies are rejected, and that the default retains
+// TestUnknownPolicies verifies that unknown policies are rejected, and that the default retains
 // data.
-func TestH40UnknownPolicies(t *testing.T) {
+func TestUnknownPolicies(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	for what, format := range map[string]string{

@@ -31,9 +31,9 @@ type profile struct {
 	superuser bool
 }
 
-// TestH04PrivilegeProfiles verifies the life of a Tenant on the oldest and the newest PostgreSQL,
+// TestPrivilegeProfiles verifies the life of a Tenant on the oldest and the newest PostgreSQL,
 // with the documented management role and with a superuser.
-func TestH04PrivilegeProfiles(t *testing.T) {
+func TestPrivilegeProfiles(t *testing.T) {
 	t.Parallel()
 	grants, err := os.ReadFile(filepath.Join("..", "..", "package", "install", "postgresql-management-role.sql"))
 	if err != nil {

@@ -23,9 +23,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// TestH41OtherNamespaces verifies that an object can use only Secrets and provider configs of its
+// TestOtherNamespaces verifies that an object can use only Secrets and provider configs of its
 // own namespace.
-func TestH41OtherNamespaces(t *testing.T) {
+func TestOtherNamespaces(t *testing.T) {
 	t.Parallel()
 	ns, other := namespace(t), namespace(t)
 	// The other namespace has valid credentials, a password and a provider config.
@@ -118,9 +118,9 @@ func connectionSecret(t *testing.T, ns, name string) *corev1.Secret {
 	return s
 }
 
-// TestH42ConnectionSecret verifies that a connection Secret is updated and recreated, and that
+// TestConnectionSecret verifies that a connection Secret is updated and recreated, and that
 // Secrets of other owners are never changed.
-func TestH42ConnectionSecret(t *testing.T) {
+func TestConnectionSecret(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	passwordSecret(t, ns, "password")
@@ -173,9 +173,9 @@ func TestH42ConnectionSecret(t *testing.T) {
 	follows("the connection Secret to be recreated")
 }
 
-// TestH42DeliveredSecret verifies that a deleted Secret of a Tenant is recreated with the same
+// TestDeliveredSecret verifies that a deleted Secret of a Tenant is recreated with the same
 // values.
-func TestH42DeliveredSecret(t *testing.T) {
+func TestDeliveredSecret(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	create(t, newTenant(ns, "orders", map[string]any{"deletionPolicy": "Delete"}))

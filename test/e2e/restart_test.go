@@ -15,9 +15,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
-// TestH38RestartDuringCreation kills the provider and Crossplane during a creation. The Tenant must
+// TestRestartDuringCreation kills the provider and Crossplane during a creation. The Tenant must
 // become Ready with the password that was generated first.
-func TestH38RestartDuringCreation(t *testing.T) {
+func TestRestartDuringCreation(t *testing.T) {
 	ns := namespace(t)
 	h := watchTenants(t, ns, nil)
 	u := newTenant(ns, "orders", map[string]any{"owner": named(ns), "deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}}})
@@ -83,8 +83,8 @@ func TestH38RestartDuringCreation(t *testing.T) {
 	phasesInOrder(t, h.phases["second"])
 }
 
-// TestH38KilledAgainAndAgain kills the provider repeatedly while Tenants are created.
-func TestH38KilledAgainAndAgain(t *testing.T) {
+// TestRepeatedCrashes kills the provider repeatedly while Tenants are created.
+func TestRepeatedCrashes(t *testing.T) {
 	ns := namespace(t)
 	const tenants, kills = 10, 50
 	begun, written, done := 0, [tenants]int{}, [tenants]bool{}

@@ -9,9 +9,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// TestRecordRestored changes the values of a record without a new version, as restoring a snapshot
+// TestKVSecretRestored changes the values of a record without a new version, as restoring a snapshot
 // does. The role and the Secret must follow soon.
-func TestRecordRestored(t *testing.T) {
+func TestKVSecretRestored(t *testing.T) {
 	t.Parallel()
 	u, _ := resting(t)
 	path, c := kvPath(u), superuser(t, "postgres")

@@ -15,9 +15,9 @@ import (
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 )
 
-// TestH22RetainedTenant verifies that retained data goes to a new Tenant only after an
+// TestRetainedTenant verifies that retained data goes to a new Tenant only after an
 // administrator allows it.
-func TestH22RetainedTenant(t *testing.T) {
+func TestRetainedTenant(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	watchTenants(t, ns, nil)

@@ -121,8 +121,8 @@ func (d *delivery) unchanged(t *testing.T, what string, but ...string) {
 	}
 }
 
-// TestH52StoreSealed verifies that a Secret does not change while OpenBao is sealed.
-func TestH52StoreSealed(t *testing.T) {
+// TestStoreSealed verifies that a Secret does not change while OpenBao is sealed.
+func TestStoreSealed(t *testing.T) {
 	d := deliver(t)
 	unseal := sealed(t)
 	deliverAgain(t, d.ns, "orders", "sealed", corev1.ConditionFalse)
@@ -148,8 +148,8 @@ func sealed(t *testing.T) (unseal func()) {
 	return unseal
 }
 
-// TestH52RecordDeleted verifies that a Secret does not change after its record was deleted.
-func TestH52RecordDeleted(t *testing.T) {
+// TestKVSecretDeleted verifies that a Secret does not change after its record was deleted.
+func TestKVSecretDeleted(t *testing.T) {
 	t.Parallel()
 	d := deliver(t)
 	if err := p.Plane.OpenBao.Root().KVv2(openbao.Mount).Delete(t.Context(), kvPath(d.tenant)); err != nil {
@@ -171,9 +171,9 @@ func TestH52RecordDeleted(t *testing.T) {
 	d.unchanged(t, "after the record was deleted")
 }
 
-// TestH52Edits verifies that a Secret has all keys at any time while its Tenant and the provider
+// TestSecretStaysCompleteDuringEdits verifies that a Secret has all keys at any time while its Tenant and the provider
 // config change.
-func TestH52Edits(t *testing.T) {
+func TestSecretStaysCompleteDuringEdits(t *testing.T) {
 	t.Parallel()
 	d := deliver(t)
 	u := d.tenant

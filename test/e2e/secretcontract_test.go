@@ -179,9 +179,9 @@ func TestContractWorkload(t *testing.T) {
 	says(t, u, "Satisfied", "False WorkloadNotFound")
 }
 
-// TestH48ExternalSecretIsReadyAndWrong verifies that a contract is not satisfied if its
+// TestExternalSecretIsReadyAndWrong verifies that a contract is not satisfied if its
 // ExternalSecret is Ready but does not deliver the Secret.
-func TestH48ExternalSecretIsReadyAndWrong(t *testing.T) {
+func TestExternalSecretIsReadyAndWrong(t *testing.T) {
 	t.Parallel()
 	ns, name := namespace(t), "orders"
 	create(t, newTenant(ns, name, nil))
@@ -208,8 +208,8 @@ func TestH48ExternalSecretIsReadyAndWrong(t *testing.T) {
 	says(t, u, "Satisfied", "False ExternalSecretNotFound")
 }
 
-// TestContractAtRest verifies that nothing is written while nothing changes.
-func TestContractAtRest(t *testing.T) {
+// TestContractWritesNothingWhenIdle verifies that nothing is written while nothing changes.
+func TestContractWritesNothingWhenIdle(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	writeSecret(t, ns, map[string]string{"password": "x"}, nil)

@@ -31,10 +31,10 @@ var moments = []schema.GroupVersionKind{
 	oncallv1alpha1.IntegrationGroupVersionKind, {Group: "apps", Version: "v1", Kind: "Deployment"},
 }
 
-// TestH39TerdutServerNamespaceDeletion deletes namespaces with a TerdutServer and its Tenant during
+// TestTerdutServerNamespaceDeletion deletes namespaces with a TerdutServer and its Tenant during
 // or after their creation. The server can be deleted first. The deletion must always finish, also
 // of objects in another namespace that use the server.
-func TestH39TerdutServerNamespaceDeletion(t *testing.T) {
+func TestTerdutServerNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	runs := 3
 	if v := os.Getenv(deletionsEnv); v != "" {

@@ -196,8 +196,8 @@ func remembers(t *testing.T, text string) bool {
 	return false
 }
 
-// TestRights verifies what the provider's ServiceAccount is not allowed to do.
-func TestRights(t *testing.T) {
+// TestPermissions verifies what the provider's ServiceAccount is not allowed to do.
+func TestPermissions(t *testing.T) {
 	for _, no := range []authorizationv1.ResourceAttributes{
 		{Verb: "update", Group: "apps", Resource: "deployments"},
 		{Verb: "patch", Group: "apps", Resource: "deployments"},

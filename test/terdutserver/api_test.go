@@ -200,9 +200,9 @@ func TestKeysAreShownOnce(t *testing.T) {
 	}
 }
 
-// TestTeamGoesWithItsRows verifies what is deleted with a team, and that the server can refuse the
+// TestTeamDeletionCascades verifies what is deleted with a team, and that the server can refuse the
 // deletion.
-func TestTeamGoesWithItsRows(t *testing.T) {
+func TestTeamDeletionCascades(t *testing.T) {
 	w := newWorld(t)
 	w.server.SetModes(terdutserver.Modes{RefuseDeletes: true})
 	got := w.want(409, "DELETE", "/api/teams/1", w.keys["Instance"], "")

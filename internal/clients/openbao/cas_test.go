@@ -11,9 +11,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 )
 
-// TestH19CheckAndSet verifies that a write needs the current version from the metadata, in every
+// TestCheckAndSet verifies that a write needs the current version from the metadata, in every
 // state of a record.
-func TestH19CheckAndSet(t *testing.T) {
+func TestCheckAndSet(t *testing.T) {
 	for name, tc := range map[string]struct {
 		prepare func(t *testing.T, path string)
 		current int
@@ -81,8 +81,8 @@ func TestH19CheckAndSet(t *testing.T) {
 	}
 }
 
-// TestH19CASRequired verifies that writes work if the engine requires check-and-set.
-func TestH19CASRequired(t *testing.T) {
+// TestCASRequired verifies that writes work if the engine requires check-and-set.
+func TestCASRequired(t *testing.T) {
 	if err := bao.MountKV(t.Context(), "strict", 2); err != nil {
 		t.Fatal(err)
 	}
@@ -95,9 +95,9 @@ func TestH19CASRequired(t *testing.T) {
 	}
 }
 
-// TestH19ParallelWriters verifies that clients that read again after a mismatch do not lose changes
+// TestParallelWriters verifies that clients that read again after a mismatch do not lose changes
 // of each other.
-func TestH19ParallelWriters(t *testing.T) {
+func TestParallelWriters(t *testing.T) {
 	const writers = 8
 	path := t.Name()
 	c := rootClient(t)

@@ -30,9 +30,9 @@ func text(s string) map[string]json.RawMessage {
 	return map[string]json.RawMessage{"k": openbao.Text(s)}
 }
 
-// TestH19States verifies the result of reads for missing, deleted and destroyed versions. The
+// TestVersionStates verifies the result of reads for missing, deleted and destroyed versions. The
 // custom metadata must not change.
-func TestH19States(t *testing.T) {
+func TestVersionStates(t *testing.T) {
 	c := rootClient(t)
 	ctx := t.Context()
 	path := t.Name()
@@ -122,9 +122,9 @@ func TestDeleteLater(t *testing.T) {
 	}
 }
 
-// TestH24ForeignKeys verifies that a read and a write do not change the JSON values of other
+// TestForeignKeys verifies that a read and a write do not change the JSON values of other
 // clients.
-func TestH24ForeignKeys(t *testing.T) {
+func TestForeignKeys(t *testing.T) {
 	const other = `{"big":12345678901234567890,"dec":1.10,"yes":true,"none":null,"html":"<a & b>\u2028","nested":{"z":[1,2.50,{"a":""}],"b":{}}}`
 	c := rootClient(t)
 	ctx := t.Context()
@@ -161,9 +161,9 @@ func TestH24ForeignKeys(t *testing.T) {
 	}
 }
 
-// TestH21CustomMetadata verifies that custom metadata is replaced, and that invalid metadata is
+// TestCustomMetadata verifies that custom metadata is replaced, and that invalid metadata is
 // rejected before it is sent.
-func TestH21CustomMetadata(t *testing.T) {
+func TestCustomMetadata(t *testing.T) {
 	c := rootClient(t)
 	ctx := t.Context()
 	path := t.Name()

@@ -21,9 +21,9 @@ func recordCalls(ctx context.Context, c *openbao.Client, mount, path string) map
 	return errs
 }
 
-// TestH20WrongMount verifies that a wrong mount is not reported as a missing record, and that
+// TestWrongMount verifies that a wrong mount is not reported as a missing record, and that
 // nothing is written to it.
-func TestH20WrongMount(t *testing.T) {
+func TestWrongMount(t *testing.T) {
 	ctx := t.Context()
 	if err := bao.MountKV(ctx, "version1", 1); err != nil {
 		t.Fatal(err)
@@ -56,9 +56,9 @@ func TestH20WrongMount(t *testing.T) {
 	}
 }
 
-// TestH26Paths verifies that each valid path is another record with the same path on the server,
+// TestPaths verifies that each valid path is another record with the same path on the server,
 // and that invalid paths are not sent.
-func TestH26Paths(t *testing.T) {
+func TestPaths(t *testing.T) {
 	ctx := t.Context()
 	c, n := newClient(t, openbao.Auth{Token: bao.RootToken})
 	if err := bao.MountKV(ctx, "a/b", 2); err != nil {
@@ -123,9 +123,9 @@ func TestPermissionDenied(t *testing.T) {
 	})
 }
 
-// TestH20Sealed verifies that a sealed server is not reported as a missing record, with and without
+// TestSealed verifies that a sealed server is not reported as a missing record, with and without
 // a token from an earlier call.
-func TestH20Sealed(t *testing.T) {
+func TestSealed(t *testing.T) {
 	ctx := t.Context()
 	used := rootClient(t)
 	if _, err := used.ReadMetadata(ctx, server.Mount, "x"); !openbao.IsNotFound(err) {

@@ -74,9 +74,9 @@ func readInParallel(t *testing.T, c *openbao.Client) {
 	wg.Wait()
 }
 
-// TestH25TokenLife verifies that tokens are renewed or replaced before they expire, and that no
+// TestTokenLifecycle verifies that tokens are renewed or replaced before they expire, and that no
 // call fails.
-func TestH25TokenLife(t *testing.T) {
+func TestTokenLifecycle(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
 	cases := map[string]map[string]any{
 		"renewable until the maximum TTL": {"token_ttl": "2s", "token_max_ttl": "5s"},
@@ -105,8 +105,8 @@ func TestH25TokenLife(t *testing.T) {
 	}
 }
 
-// TestH25Revoked verifies that the client logs in once after its token was revoked.
-func TestH25Revoked(t *testing.T) {
+// TestTokenRevoked verifies that the client logs in once after its token was revoked.
+func TestTokenRevoked(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
 	for name, settings := range map[string]map[string]any{
 		"Default":   {"token_ttl": "1h"},
@@ -127,8 +127,8 @@ func TestH25Revoked(t *testing.T) {
 	}
 }
 
-// TestH25FewUses verifies that the client replaces each token that has no uses left.
-func TestH25FewUses(t *testing.T) {
+// TestFewUses verifies that the client replaces each token that has no uses left.
+func TestFewUses(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
 	c, n := newClient(t, openbao.Auth{AppRole: appRole(t, map[string]any{"token_ttl": "1h", "token_num_uses": 10})})
 	for range 40 {
@@ -141,8 +141,8 @@ func TestH25FewUses(t *testing.T) {
 	}
 }
 
-// TestH25DenialIsNoLoop verifies that denied requests do not cause a login each.
-func TestH25DenialIsNoLoop(t *testing.T) {
+// TestDenialCausesNoLoginLoop verifies that denied requests do not cause a login each.
+func TestDenialCausesNoLoginLoop(t *testing.T) {
 	for name, settings := range map[string]map[string]any{
 		"Default":   {"token_ttl": "1h"},
 		"NoDefault": {"token_ttl": "1h", "token_no_default_policy": true},
@@ -161,9 +161,9 @@ func TestH25DenialIsNoLoop(t *testing.T) {
 	}
 }
 
-// TestH25RefusedLogin verifies that a failed login is not repeated by each call, and that the error
+// TestRefusedLogin verifies that a failed login is not repeated by each call, and that the error
 // does not contain the credential.
-func TestH25RefusedLogin(t *testing.T) {
+func TestRefusedLogin(t *testing.T) {
 	role := appRole(t, map[string]any{})
 	role.SecretID = "S3ntinel-SecretID"
 	c, n := newClient(t, openbao.Auth{AppRole: role})
@@ -186,9 +186,9 @@ func TestH25RefusedLogin(t *testing.T) {
 	}
 }
 
-// TestH25StaticToken verifies that a token from the configuration is renewed, but not replaced when
+// TestStaticToken verifies that a token from the configuration is renewed, but not replaced when
 // it is revoked.
-func TestH25StaticToken(t *testing.T) {
+func TestStaticToken(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
 	s, err := bao.Root().Auth().Token().CreateWithContext(t.Context(), &api.TokenCreateRequest{Policies: []string{policy(t, readKV)}, Period: "2s"})
 	if err != nil {
@@ -213,9 +213,9 @@ func TestH25StaticToken(t *testing.T) {
 	}
 }
 
-// TestH25RenewalDenied verifies that a token from the configuration is renewed again after a
+// TestRenewalDenied verifies that a token from the configuration is renewed again after a
 // renewal was denied for a time.
-func TestH25RenewalDenied(t *testing.T) {
+func TestRenewalDenied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		locked, renewals := false, 0
 		c, _ := newClient(t, openbao.Auth{Token: "t"}, func(cfg *openbao.Config) {

@@ -46,9 +46,9 @@ func mountThen(h http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
-// TestH20Answers verifies the reason for each response of a server or a proxy, and that the error
+// TestResponseReasons verifies the reason for each response of a server or a proxy, and that the error
 // of a write does not contain the message.
-func TestH20Answers(t *testing.T) {
+func TestResponseReasons(t *testing.T) {
 	errs := func(texts ...string) string {
 		b, _ := json.Marshal(map[string][]string{"errors": texts})
 		return string(b)
@@ -151,8 +151,8 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// TestH20Requests verifies the path, the namespace, the token and the body of requests.
-func TestH20Requests(t *testing.T) {
+// TestRequests verifies the path, the namespace, the token and the body of requests.
+func TestRequests(t *testing.T) {
 	const value = `{"n":12345678901234567890,"d":1.10,"h":"<&>\u2028","e":[]}`
 	type seen struct{ Path, Namespace, Token string }
 	var got []seen

@@ -6,9 +6,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestH09RetainAndAdopt verifies that only an administrator can give a retained database to a new
+// TestRetainAndAdopt verifies that only an administrator can give a retained database to a new
 // owner, and that it keeps its data, its role and its password.
-func TestH09RetainAndAdopt(t *testing.T) {
+func TestRetainAndAdopt(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		writes := 0
@@ -47,9 +47,9 @@ func TestH09RetainAndAdopt(t *testing.T) {
 	})
 }
 
-// TestH09Unregistered verifies that objects without a record do not change, unless an administrator
+// TestUnregistered verifies that objects without a record do not change, unless an administrator
 // allows their adoption, and that roles with special privileges cannot be adopted.
-func TestH09Unregistered(t *testing.T) {
+func TestUnregistered(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		pg.super(t, "postgres", `CREATE ROLE byhand LOGIN CONNECTION LIMIT 7`, `CREATE DATABASE byhand OWNER byhand`,

@@ -25,9 +25,9 @@ var forms = []func(string) string{
 	func(s string) string { return strings.ReplaceAll(s, `"`, `\"`) },
 }
 
-// TestH12NoLeak causes many kinds of errors, and verifies that the password is not in any of them,
+// TestNoLeak causes many kinds of errors, and verifies that the password is not in any of them,
 // and not in the log of the server, which has all statements.
-func TestH12NoLeak(t *testing.T) {
+func TestNoLeak(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]

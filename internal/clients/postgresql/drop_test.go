@@ -8,9 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// TestH06OpenSessions verifies that sessions block a drop unless the spec allows to terminate them,
+// TestOpenSessions verifies that sessions block a drop unless the spec allows to terminate them,
 // and that the provider itself leaves no session in the database.
-func TestH06OpenSessions(t *testing.T) {
+func TestOpenSessions(t *testing.T) {
 	each(t, ends, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		ctx := testContext(t)
 		i := open(t, cfg)
@@ -48,10 +48,10 @@ func TestH06OpenSessions(t *testing.T) {
 	})
 }
 
-// TestH06ForeignSession verifies the error if the management role cannot terminate a session of
+// TestForeignSession verifies the error if the management role cannot terminate a session of
 // another role, that new sessions are rejected, and that the deletion continues after the
 // documented grant.
-func TestH06ForeignSession(t *testing.T) {
+func TestForeignSession(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -80,9 +80,9 @@ func TestH06ForeignSession(t *testing.T) {
 	})
 }
 
-// TestH06SuperusersSession verifies the error for a session of a superuser, which only a superuser
+// TestSuperusersSession verifies the error for a session of a superuser, which only a superuser
 // can terminate.
-func TestH06SuperusersSession(t *testing.T) {
+func TestSuperusersSession(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -97,9 +97,9 @@ func TestH06SuperusersSession(t *testing.T) {
 	})
 }
 
-// TestH06PreparedTransaction verifies that a prepared transaction blocks a drop, even if sessions
+// TestPreparedTransaction verifies that a prepared transaction blocks a drop, even if sessions
 // can be terminated.
-func TestH06PreparedTransaction(t *testing.T) {
+func TestPreparedTransaction(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		cfg := pg.managers[admins]
 		ctx := testContext(t)
@@ -126,8 +126,8 @@ func TestH06PreparedTransaction(t *testing.T) {
 	})
 }
 
-// TestH06DroppedByHand verifies that objects that do not exist any more are not an error.
-func TestH06DroppedByHand(t *testing.T) {
+// TestDroppedByHand verifies that objects that do not exist any more are not an error.
+func TestDroppedByHand(t *testing.T) {
 	each(t, ends, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		ctx := testContext(t)
 		i := open(t, cfg)
@@ -143,10 +143,10 @@ func TestH06DroppedByHand(t *testing.T) {
 	})
 }
 
-// TestH07ObjectsElsewhere verifies that a role with objects or privileges in other databases stays
+// TestObjectsElsewhere verifies that a role with objects or privileges in other databases stays
 // without LOGIN, that these databases are returned, and that the next owner can have the name.
 // Otherwise, a tenant could block the names of others with a GRANT.
-func TestH07ObjectsElsewhere(t *testing.T) {
+func TestObjectsElsewhere(t *testing.T) {
 	each(t, ends, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		ctx := testContext(t)
 		i := open(t, cfg)
@@ -198,9 +198,9 @@ func TestH07ObjectsElsewhere(t *testing.T) {
 	})
 }
 
-// TestH08Loser verifies that an owner without the record can neither change nor delete the
+// TestNonOwnerCannotChangeDatabase verifies that an owner without the record can neither change nor delete the
 // database, even with another Instance.
-func TestH08Loser(t *testing.T) {
+func TestNonOwnerCannotChangeDatabase(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]

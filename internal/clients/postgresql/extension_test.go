@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TestH14ExtensionSchema verifies the schema of extensions.
-func TestH14ExtensionSchema(t *testing.T) {
+// TestExtensionSchema verifies the schema of extensions.
+func TestExtensionSchema(t *testing.T) {
 	each(t, ends, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		ctx := testContext(t)
 		i := open(t, cfg)
@@ -52,8 +52,8 @@ func TestH14ExtensionSchema(t *testing.T) {
 	})
 }
 
-// TestH14SchemaOfItsOwn verifies that the provider creates the schema that an extension requires.
-func TestH14SchemaOfItsOwn(t *testing.T) {
+// TestExtensionWithOwnSchema verifies that the provider creates the schema that an extension requires.
+func TestExtensionWithOwnSchema(t *testing.T) {
 	on(t, []int{18}, func(t *testing.T, pg *testServer) { // Earlier versions read extensions only from the directory of their installation.
 		pg.offer(t, "its_own", "schema = 'its own place'\ntrusted = true", "CREATE FUNCTION answer() RETURNS int LANGUAGE sql AS 'SELECT 42';")
 		ctx := testContext(t)
@@ -80,10 +80,10 @@ func (pg *testServer) offer(t *testing.T, name, control, script string) {
 	))
 }
 
-// TestExtensionScriptHasOwnersRights verifies that the script of an extension runs with the
+// TestExtensionScriptHasOwnerPrivileges verifies that the script of an extension runs with the
 // privileges of the tenant. The script calls a function of the tenant, which tries to get the
 // privileges of the management role and of another tenant.
-func TestExtensionScriptHasOwnersRights(t *testing.T) {
+func TestExtensionScriptHasOwnerPrivileges(t *testing.T) {
 	each(t, []int{18}, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		pg.offer(t, "careless", "superuser = false", "SELECT prepare();")
 		pg.offer(t, "careless_privileged", "superuser = true", "SELECT prepare();")
@@ -194,9 +194,9 @@ func TestAvailableExtensions(t *testing.T) {
 	})
 }
 
-// TestH15ExtensionVersions verifies that extensions are updated but never dropped, and that the
+// TestExtensionVersions verifies that extensions are updated but never dropped, and that the
 // provider recognises impossible changes without a failed statement.
-func TestH15ExtensionVersions(t *testing.T) {
+func TestExtensionVersions(t *testing.T) {
 	each(t, ends, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		ctx := testContext(t)
 		writes := 0

@@ -166,8 +166,8 @@ func TestPredicates(t *testing.T) {
 	}
 }
 
-// TestH16Retryable verifies that only errors of concurrent changes are retried.
-func TestH16Retryable(t *testing.T) {
+// TestRetryable verifies that only errors of concurrent changes are retried.
+func TestRetryable(t *testing.T) {
 	i := open(t, Config{Host: "db", Username: "u"})
 	cases := map[string]struct {
 		code, message string

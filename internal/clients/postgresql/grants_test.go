@@ -13,9 +13,9 @@ const membershipsSQL = `SELECT coalesce(string_agg(pg_get_userbyid(grantor) || C
 	|| CASE WHEN to_jsonb(m) ->> 'set_option' = 'false' THEN '' ELSE ' set' END, ', ' ORDER BY 1), '')
 	FROM pg_auth_members m WHERE roleid = $1::regrole AND member = 'terdut_admin'::regrole`
 
-// TestH05Grants verifies that only missing grants are added, without ADMIN OPTION, and that the
+// TestGrants verifies that only missing grants are added, without ADMIN OPTION, and that the
 // automatic grant of PostgreSQL 16 does not change.
-func TestH05Grants(t *testing.T) {
+func TestGrants(t *testing.T) {
 	on(t, all, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -48,9 +48,9 @@ func TestH05Grants(t *testing.T) {
 	})
 }
 
-// TestH05RoleOfAnother verifies the adoption of a role that another CREATEROLE role created.
+// TestUnmanagedRole verifies the adoption of a role that another CREATEROLE role created.
 // PostgreSQL 16 and later require ADMIN OPTION for it, and nothing changes without.
-func TestH05RoleOfAnother(t *testing.T) {
+func TestUnmanagedRole(t *testing.T) {
 	on(t, all, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		writes := 0
@@ -88,9 +88,9 @@ func TestH05RoleOfAnother(t *testing.T) {
 	})
 }
 
-// TestH05AutomaticGrantRevoked verifies the error after a superuser has revoked the automatic
+// TestAutomaticGrantRevoked verifies the error after a superuser has revoked the automatic
 // grant, and that the work continues when it is granted again.
-func TestH05AutomaticGrantRevoked(t *testing.T) {
+func TestAutomaticGrantRevoked(t *testing.T) {
 	on(t, []int{16, 17, 18}, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])

@@ -10,10 +10,10 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// TestH01TemplateInUse verifies that sessions in template1 do not block new databases, which use
+// TestTemplateInUse verifies that sessions in template1 do not block new databases, which use
 // template0 by default. If the template in the spec is in use, the role is created, and a later
 // reconcile creates the database.
-func TestH01TemplateInUse(t *testing.T) {
+func TestTemplateInUse(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -52,9 +52,9 @@ func TestH01TemplateInUse(t *testing.T) {
 	})
 }
 
-// TestH17TenantsApart verifies that only the owner and the management role can connect to a
+// TestTenantIsolation verifies that only the owner and the management role can connect to a
 // database.
-func TestH17TenantsApart(t *testing.T) {
+func TestTenantIsolation(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -77,9 +77,9 @@ func TestH17TenantsApart(t *testing.T) {
 	})
 }
 
-// TestH17NeverOpen verifies that another tenant cannot connect to a database while it is being
+// TestDatabaseIsNeverPublic verifies that another tenant cannot connect to a database while it is being
 // created.
-func TestH17NeverOpen(t *testing.T) {
+func TestDatabaseIsNeverPublic(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -132,8 +132,8 @@ func TestObserveStatements(t *testing.T) {
 	})
 }
 
-// TestH16Race verifies that concurrent updates of one database succeed.
-func TestH16Race(t *testing.T) {
+// TestConcurrentUpdates verifies that concurrent updates of one database succeed.
+func TestConcurrentUpdates(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[supers])
@@ -171,9 +171,9 @@ func TestH16Race(t *testing.T) {
 	})
 }
 
-// TestH16ConcurrentChange verifies that an update is retried if the server rejects it because
+// TestConcurrentChange verifies that an update is retried if the server rejects it because
 // another client changed the same row of a catalog (XX000).
-func TestH16ConcurrentChange(t *testing.T) {
+func TestConcurrentChange(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins], func(c *Config) { c.ApplicationName = "concurrent change" })

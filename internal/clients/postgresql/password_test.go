@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TestH10LaterStepFails verifies that a failure after the password was set, in a creation or a
+// TestLaterStepFails verifies that a failure after the password was set, in a creation or a
 // rotation, is repaired by the next reconcile, and that a version is recorded only after a login.
-func TestH10LaterStepFails(t *testing.T) {
+func TestLaterStepFails(t *testing.T) {
 	const stored, next = "stored p@ss", "next p@ss"
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		cfg := pg.managers[admins]
@@ -65,8 +65,8 @@ func TestH10LaterStepFails(t *testing.T) {
 	})
 }
 
-// TestH10MissingExtension verifies that an unavailable extension does not block a new password.
-func TestH10MissingExtension(t *testing.T) {
+// TestMissingExtension verifies that an unavailable extension does not block a new password.
+func TestMissingExtension(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -84,9 +84,9 @@ func TestH10MissingExtension(t *testing.T) {
 	})
 }
 
-// TestH13SpecialCharacters verifies names and passwords with all characters that need escaping in
+// TestSpecialCharacters verifies names and passwords with all characters that need escaping in
 // connection strings.
-func TestH13SpecialCharacters(t *testing.T) {
+func TestSpecialCharacters(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		v, err := verifier(hostile)
@@ -109,8 +109,8 @@ func TestH13SpecialCharacters(t *testing.T) {
 	})
 }
 
-// TestH13IPv6 verifies that an IPv6 address can be the host.
-func TestH13IPv6(t *testing.T) {
+// TestIPv6 verifies that an IPv6 address can be the host.
+func TestIPv6(t *testing.T) {
 	if l, err := net.Listen("tcp", "[::1]:0"); err != nil {
 		t.Skipf("SKIPPED, NOTHING WAS TESTED: this machine has no IPv6 loopback address: %v", err)
 	} else {
@@ -204,8 +204,8 @@ func TestVerifierLogsIn(t *testing.T) {
 	})
 }
 
-// TestH11EmptyPassword verifies that a role never gets an empty or blank password.
-func TestH11EmptyPassword(t *testing.T) {
+// TestEmptyPassword verifies that a role never gets an empty or blank password.
+func TestEmptyPassword(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
@@ -231,9 +231,9 @@ func TestH11EmptyPassword(t *testing.T) {
 	})
 }
 
-// TestH10Rotation verifies that a failed rotation keeps the old password, and that a version is
+// TestRotation verifies that a failed rotation keeps the old password, and that a version is
 // recorded only after a login.
-func TestH10Rotation(t *testing.T) {
+func TestRotation(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])

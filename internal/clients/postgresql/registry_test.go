@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-// TestRecorded verifies that the databases of a holder are found by its uid, even before they are
+// TestFindDatabasesByHolder verifies that the databases of a holder are found by its uid, even before they are
 // created.
-func TestRecorded(t *testing.T) {
+func TestFindDatabasesByHolder(t *testing.T) {
 	ctx := testContext(t)
 	i := open(t, server(t, ends[0]).managers[admins], func(c *Config) { c.RegistryDatabase = "recorded registry" })
 	if got, err := i.Recorded(ctx, "plane", "holder"); err != nil || len(got) > 0 {

@@ -35,9 +35,9 @@ func TestTemplates(t *testing.T) {
 	})
 }
 
-// TestOneRoleOfTwo verifies that one of two concurrent reservations for the same role succeeds, and
+// TestConcurrentRoleReservations verifies that one of two concurrent reservations for the same role succeeds, and
 // that the record has its owner.
-func TestOneRoleOfTwo(t *testing.T) {
+func TestConcurrentRoleReservations(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]

@@ -17,8 +17,8 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
 )
 
-// TestH18TLS verifies the server's certificate and host name in each SSL mode.
-func TestH18TLS(t *testing.T) {
+// TestTLS verifies the server's certificate and host name in each SSL mode.
+func TestTLS(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		authority := newAuthority(t)
 		cases := map[string]struct {
@@ -71,8 +71,8 @@ func TestH18TLS(t *testing.T) {
 	})
 }
 
-// TestH18NoTLSOffered verifies that the client sends no password to a server without TLS.
-func TestH18NoTLSOffered(t *testing.T) {
+// TestNoTLSOffered verifies that the client sends no password to a server without TLS.
+func TestNoTLSOffered(t *testing.T) {
 	ownOn(t, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		for _, mode := range []string{"", SSLRequire, SSLVerifyCA, SSLVerifyFull} {
@@ -91,9 +91,9 @@ func TestH18NoTLSOffered(t *testing.T) {
 	}, func(o *postgres.Options) { o.TLS = false })
 }
 
-// TestH18RotatedCA verifies that a new CA of the server is trusted only after it was added to the
+// TestRotatedCA verifies that a new CA of the server is trusted only after it was added to the
 // config.
-func TestH18RotatedCA(t *testing.T) {
+func TestRotatedCA(t *testing.T) {
 	ownOn(t, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]
@@ -124,9 +124,9 @@ func TestH18RotatedCA(t *testing.T) {
 	})
 }
 
-// TestH18ClientCertificate verifies that only the management role uses the client certificate, with
+// TestClientCertificate verifies that only the management role uses the client certificate, with
 // or without a password.
-func TestH18ClientCertificate(t *testing.T) {
+func TestClientCertificate(t *testing.T) {
 	a := newAuthority(t)
 	ownOn(t, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)

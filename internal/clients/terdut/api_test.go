@@ -116,8 +116,8 @@ func TestBootstrapOnce(t *testing.T) {
 	}
 }
 
-// TestH37Endpoint verifies which endpoints are equal and which are invalid.
-func TestH37Endpoint(t *testing.T) {
+// TestEndpoint verifies which endpoints are equal and which are invalid.
+func TestEndpoint(t *testing.T) {
 	w := newWorld(t)
 	proxy := http.NewServeMux()
 	proxy.Handle("/on/call/", http.StripPrefix("/on/call", w.server))
@@ -151,8 +151,8 @@ func TestH37Endpoint(t *testing.T) {
 	}
 }
 
-// TestH34SecretsDoNotPrint verifies that values with secrets do not print them.
-func TestH34SecretsDoNotPrint(t *testing.T) {
+// TestSecretsDoNotPrint verifies that values with secrets do not print them.
+func TestSecretsDoNotPrint(t *testing.T) {
 	c := newClient(t, "http://h", sentinel)
 	for _, v := range []any{
 		sentinel, terdut.APIKey{Key: sentinel}, &terdut.NewIntegration{Key: sentinel, URL: sentinel}, terdut.Config{Token: sentinel}, c, *c,

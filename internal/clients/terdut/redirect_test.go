@@ -16,9 +16,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 )
 
-// TestH37Redirects verifies that no redirect is followed, that no other server gets the key, and
+// TestRedirects verifies that no redirect is followed, that no other server gets the key, and
 // that the error has the target.
-func TestH37Redirects(t *testing.T) {
+func TestRedirects(t *testing.T) {
 	var elsewhere seen
 	record := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		elsewhere.add(r)
@@ -86,9 +86,9 @@ func TestH37Redirects(t *testing.T) {
 	}
 }
 
-// TestH37NextPageElsewhere verifies that the next page is requested from the same server, whatever
+// TestNextPageElsewhere verifies that the next page is requested from the same server, whatever
 // the link says.
-func TestH37NextPageElsewhere(t *testing.T) {
+func TestNextPageElsewhere(t *testing.T) {
 	var elsewhere seen
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		elsewhere.add(r)
@@ -123,8 +123,8 @@ func TestH37NextPageElsewhere(t *testing.T) {
 	wants(t, "a list without an end", err, terdut.ReasonNotAPI)
 }
 
-// TestH37TLS verifies that the certificate of the server is verified with the given CA.
-func TestH37TLS(t *testing.T) {
+// TestTLS verifies that the certificate of the server is verified with the given CA.
+func TestTLS(t *testing.T) {
 	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{"id":1}`) }))
 	s.StartTLS()
 	t.Cleanup(s.Close)
@@ -140,13 +140,13 @@ func TestH37TLS(t *testing.T) {
 	check(t, err)
 }
 
-// proxyTestEnv has the endpoint for the process that TestH37Proxy starts.
+// proxyTestEnv has the endpoint for the process that TestProxy starts.
 const proxyTestEnv = "TERDUT_TEST_PROXIED_ENDPOINT"
 
-// TestH37Proxy verifies HTTP_PROXY, HTTPS_PROXY and NO_PROXY, also with a CA bundle. Go reads them
+// TestProxy verifies HTTP_PROXY, HTTPS_PROXY and NO_PROXY, also with a CA bundle. Go reads them
 // once per process, so each case has its own process. They do not apply to loopback addresses, so
 // the server has a name that only the proxy resolves.
-func TestH37Proxy(t *testing.T) {
+func TestProxy(t *testing.T) {
 	if endpoint := os.Getenv(proxyTestEnv); endpoint != "" {
 		c := newClient(t, endpoint, sentinel, func(c *terdut.Config) { c.CABundle = []byte(os.Getenv("TERDUT_TEST_CA")) })
 		_, err := c.Team(testContext(t), 1)
@@ -191,7 +191,7 @@ func TestH37Proxy(t *testing.T) {
 				tunnel(w, secure.Listener.Addr().String())
 			}))
 			t.Cleanup(proxy.Close)
-			cmd := exec.Command(os.Args[0], "-test.run=^TestH37Proxy$", "-test.timeout=1m")
+			cmd := exec.Command(os.Args[0], "-test.run=^TestProxy$", "-test.timeout=1m")
 			cmd.Env = []string{proxyTestEnv + "=" + tc.endpoint, "TERDUT_TEST_CA=" + ca}
 			for _, e := range tc.env {
 				if !strings.Contains(e, "=") {

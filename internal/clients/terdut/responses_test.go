@@ -121,9 +121,9 @@ func TestSuccesses(t *testing.T) {
 	}
 }
 
-// TestH34ErrorsHoldNoKey verifies that errors contain no key that the server repeats in its
+// TestErrorsHoldNoKey verifies that errors contain no key that the server repeats in its
 // responses.
-func TestH34ErrorsHoldNoKey(t *testing.T) {
+func TestErrorsHoldNoKey(t *testing.T) {
 	key := string(sentinel)
 	spaced := strings.ReplaceAll(key, "e", "e\u200b")
 	for _, status := range []int{200, 301, 400, 401, 403, 404, 409, 429, 500, 503} {
@@ -152,9 +152,9 @@ func TestH34ErrorsHoldNoKey(t *testing.T) {
 	}
 }
 
-// TestH38NothingIsSentAgain verifies that requests are sent once, and that the error reports
+// TestRequestsAreNotRetried verifies that requests are sent once, and that the error reports
 // whether a write may have been carried out.
-func TestH38NothingIsSentAgain(t *testing.T) {
+func TestRequestsAreNotRetried(t *testing.T) {
 	for verb, call := range verbs {
 		for name, f := range map[string]terdutserver.Fault{"Before": {Drop: true}, "After": {Drop: true, Commit: true}, "Truncated": {Truncate: true}} {
 			t.Run(verb+"/"+name, func(t *testing.T) {

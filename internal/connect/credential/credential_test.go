@@ -82,8 +82,8 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestForeign verifies that a Secret that another user has changed is not used.
-func TestForeign(t *testing.T) {
+// TestUnmanagedResources verifies that a Secret that another user has changed is not used.
+func TestUnmanagedResources(t *testing.T) {
 	for name, mod := range map[string]func(*corev1.Secret){
 		"OwnerUID":         func(s *corev1.Secret) { s.Data[keyOwnerUID] = []byte("three") },
 		"OwnerName":        func(s *corev1.Secret) { s.Data[keyOwnerName] = []byte("other") },

@@ -9,8 +9,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
-// TestH50AllForms verifies each way in which a pod can use a Secret, correctly and with mistakes.
-func TestH50AllForms(t *testing.T) {
+// TestAllSecretUses verifies each way in which a pod can use a Secret, correctly and with mistakes.
+func TestAllSecretUses(t *testing.T) {
 	item := func(keys ...string) (items []corev1.KeyToPath) {
 		for _, k := range keys {
 			items = append(items, corev1.KeyToPath{Key: k, Path: "files/" + k})

@@ -35,9 +35,9 @@ func (w *world) expectNoServerWrites() {
 	}
 }
 
-// TestH28ForeignTeam verifies that a team of other owners with the same name is not changed or deleted.
+// TestForeignTeam verifies that a team of other owners with the same name is not changed or deleted.
 // An object takes it over if its id is the external name.
-func TestH28ForeignTeam(t *testing.T) {
+func TestForeignTeam(t *testing.T) {
 	w, _ := withServer(t)
 	w.Edit(func(s *terdutserver.State) {
 		s.Teams = append(s.Teams, terdutserver.Team{ID: 70, Name: "ops", OwnerGroup: "theirs"})
@@ -100,9 +100,9 @@ func TestH28ForeignTeam(t *testing.T) {
 	}
 }
 
-// TestH28ExternalName verifies that an external name that is not an id is reported, and that a
+// TestExternalName verifies that an external name that is not an id is reported, and that a
 // later change of the external name is reverted.
-func TestH28ExternalName(t *testing.T) {
+func TestExternalName(t *testing.T) {
 	w, _ := withServer(t)
 	bad := newTeam("bad", func(m *v1alpha1.Team) { meta.SetExternalName(m, "seven") })
 	m := newTeam("good")
@@ -132,9 +132,9 @@ func TestH28ExternalName(t *testing.T) {
 	}
 }
 
-// TestH28OneName verifies that the first of two objects with one name gets the team, and that the
+// TestDuplicateTeamName verifies that the first of two objects with one name gets the team, and that the
 // other one deletes nothing.
-func TestH28OneName(t *testing.T) {
+func TestDuplicateTeamName(t *testing.T) {
 	w, _ := withServer(t)
 	called := func(m *v1alpha1.Team) { m.Spec.ForProvider.DisplayName = ptr("Platform") }
 	first, second := newTeam("first", called), newTeam("second", called)
@@ -165,9 +165,9 @@ func TestH28OneName(t *testing.T) {
 	w.expectNoServerWrites()
 }
 
-// TestH28ForeignAccount verifies that a Bootstrap uses an existing account if a user gave an
+// TestForeignAccount verifies that a Bootstrap uses an existing account if a user gave an
 // administrator's key. It does not delete this account or the keys of other owners.
-func TestH28ForeignAccount(t *testing.T) {
+func TestForeignAccount(t *testing.T) {
 	w := newWorld(t)
 	b := newBootstrap(w, func(b *v1alpha1.Bootstrap) { b.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete })
 	w.Create(b, newConfig())
@@ -204,9 +204,9 @@ func TestH28ForeignAccount(t *testing.T) {
 	}
 }
 
-// TestH28RestoredServer verifies that a team is not changed or deleted if a restored server has
+// TestRestoredServer verifies that a team is not changed or deleted if a restored server has
 // given its id to another one.
-func TestH28RestoredServer(t *testing.T) {
+func TestRestoredServer(t *testing.T) {
 	w, _ := withServer(t)
 	m := newTeam("platform")
 	w.Create(m)
@@ -231,9 +231,9 @@ func TestH28RestoredServer(t *testing.T) {
 	}
 }
 
-// TestH28OtherCase verifies that an interrupted create does not take over a team of other owners whose
+// TestOtherCase verifies that an interrupted create does not take over a team of other owners whose
 // name differs in case only.
-func TestH28OtherCase(t *testing.T) {
+func TestOtherCase(t *testing.T) {
 	w, _ := withServer(t)
 	w.Edit(func(s *terdutserver.State) { s.Teams = append(s.Teams, terdutserver.Team{ID: 70, Name: "platform"}) })
 	m := newTeam("platform", func(m *v1alpha1.Team) { m.Spec.ForProvider.DisplayName = ptr("Platform") })

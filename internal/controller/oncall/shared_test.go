@@ -41,9 +41,9 @@ func (w *world) keysOf(account int64) (ids []int64) {
 	return ids
 }
 
-// TestOneAccountForTwo verifies that two objects with one account do not revoke each other's keys,
+// TestSharedAccount verifies that two objects with one account do not revoke each other's keys,
 // on a rotation and on deletion. The last one deletes the account if it has created it.
-func TestOneAccountForTwo(t *testing.T) {
+func TestSharedAccount(t *testing.T) {
 	for name, makerFirst := range map[string]bool{"MakerGoesFirst": true, "MakerGoesLast": false} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)

@@ -60,9 +60,9 @@ func TestSweep(t *testing.T) {
 	w.expectNoServerWrites()
 }
 
-// TestSweptLate verifies that a new Bootstrap gets the credential of a previous one that was
+// TestCredentialReusedAroundSweep verifies that a new Bootstrap gets the credential of a previous one that was
 // released without a request to the server, before and after the Sweeper has retained it.
-func TestSweptLate(t *testing.T) {
+func TestCredentialReusedAroundSweep(t *testing.T) {
 	for name, late := range map[string]bool{"NotSwept": false, "SweptAfterwards": true} {
 		t.Run(name, func(t *testing.T) {
 			w, b := withServer(t)

@@ -16,17 +16,17 @@ func TestVariants(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			oncalltest.Variant = v
 			tests := map[string]func(*testing.T){
-				"LateTeam": TestH38LateTeam, "ForeignTeam": TestH28ForeignTeam, "ForeignAccount": TestH28ForeignAccount, "RestoredServer": TestH28RestoredServer,
-				"Refused": TestH29Refused, "Recreated": TestH33Recreated, "ResetServer": TestH33ResetServer, "Clearing": TestH36Clearing, "Retained": TestRetained,
-				"Revoked": TestH32Revoked,
+				"LateTeam": TestLateTeam, "ForeignTeam": TestForeignTeam, "ForeignAccount": TestForeignAccount, "RestoredServer": TestRestoredServer,
+				"Refused": TestDeletionRefused, "Recreated": TestRecreated, "ResetServer": TestResetServer, "Clearing": TestClearGroups, "Retained": TestRetained,
+				"Revoked": TestKeyRevoked,
 			}
 			if v.NoKeyList {
 				tests["NoKeyList"] = testNoKeyList
 			} else {
-				tests["Life"], tests["Rest"], tests["OneAccountForTwo"], tests["InterruptedKeys"] = TestLife, TestH43Rest, TestOneAccountForTwo, TestInterruptedKeys
+				tests["Life"], tests["Rest"], tests["OneAccountForTwo"], tests["InterruptedKeys"] = TestLifecycle, TestNoWritesWhenIdle, TestSharedAccount, TestInterruptedKeys
 			}
 			if v.Keys != "" && !v.NoKeyList {
-				tests["Killed"] = TestH38Killed
+				tests["Killed"] = TestKilled
 			}
 			for name, test := range tests {
 				t.Run(name, test)

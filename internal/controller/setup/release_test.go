@@ -21,9 +21,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// TestRelease verifies that an object is removed without its external resource only if its
+// TestOrphan verifies that an object is removed without its external resource only if its
 // namespace is being deleted and the Secret of its provider config no longer exists.
-func TestRelease(t *testing.T) {
+func TestOrphan(t *testing.T) {
 	missing := connect.WithReason(&connect.MissingSecretError{Secret: types.NamespacedName{Namespace: "shop", Name: "login"}}, connect.ReasonConfigNotReady)
 	gone := func(s *v1alpha1.BaoSecret) { s.DeletionTimestamp = &deleted }
 	cases := map[string]struct {
@@ -78,9 +78,9 @@ func TestRelease(t *testing.T) {
 	}
 }
 
-// TestPatience verifies that the time limit starts with the first failure of a server, for all
+// TestOutageTracker verifies that the time limit starts with the first failure of a server, for all
 // objects together, and again after the server has answered.
-func TestPatience(t *testing.T) {
+func TestOutageTracker(t *testing.T) {
 	p := &Patience{}
 	for range 2 {
 		if p.Exhausted("one") {

@@ -16,47 +16,32 @@ const root = "../../.."
 var (
 	function = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 	row      = regexp.MustCompile(`(?m)^\| (H\d\d) \|.*\| (.*) \|$`)
-	group    = regexp.MustCompile("`([a-z/0-9]+)`: ((?:`Test\\w+`(?:, )?)+)")
+	group    = regexp.MustCompile("`([-a-z/0-9]+)`: ((?:`Test\\w+`(?:, )?)+)")
 	named    = regexp.MustCompile("`(Test\\w+)`")
-	numbered = regexp.MustCompile(`^TestH(\d\d)`)
 )
 
-// TestTable verifies that each case has a test, that the tests exist, and that no numbered test is
-// missing in the table.
+// TestTable verifies that each case has a test, and that the tests exist.
 func TestTable(t *testing.T) {
 	have := tests(t)
 	table, err := os.ReadFile(filepath.Join(root, "docs", "hard-cases.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	listed := map[string]bool{}
-	for _, r := range row.FindAllStringSubmatch(string(table), -1) {
-		own := false
-		for _, g := range group.FindAllStringSubmatch(r[2], -1) {
+	rows := row.FindAllStringSubmatch(string(table), -1)
+	if len(rows) == 0 {
+		t.Fatal("found no cases in the table")
+	}
+	for _, r := range rows {
+		groups := group.FindAllStringSubmatch(r[2], -1)
+		if len(groups) == 0 {
+			t.Errorf("%s has no test", r[1])
+		}
+		for _, g := range groups {
 			for _, n := range named.FindAllStringSubmatch(g[2], -1) {
-				name := g[1] + "." + n[1]
-				listed[name+" "+r[1]] = true
-				own = own || strings.HasPrefix(n[1], "Test"+r[1])
-				if !have[name] {
+				if name := g[1] + "." + n[1]; !have[name] {
 					t.Errorf("%s: test %s does not exist", r[1], name)
 				}
 			}
-		}
-		if !own {
-			t.Errorf("%s has no numbered test", r[1])
-		}
-	}
-	if len(listed) == 0 {
-		t.Fatal("found no tests in the table")
-	}
-	for name := range have {
-		_, f, _ := strings.Cut(name, ".")
-		m := numbered.FindStringSubmatch(f)
-		if m == nil || !strings.Contains(string(table), "| H"+m[1]+" |") {
-			continue
-		}
-		if !listed[name+" H"+m[1]] {
-			t.Errorf("H%s: test %s is missing in the table", m[1], name)
 		}
 	}
 }

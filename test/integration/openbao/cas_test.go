@@ -9,9 +9,9 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 )
 
-// TestH19GoneVersions verifies that a deleted or destroyed current version is reported as DataLost,
+// TestGoneVersions verifies that a deleted or destroyed current version is reported as DataLost,
 // until an administrator allows a new one.
-func TestH19GoneVersions(t *testing.T) {
+func TestGoneVersions(t *testing.T) {
 	for how, call := range map[string][2]string{
 		"deleted":   {http.MethodDelete, "kv/data/"},
 		"destroyed": {http.MethodPost, "kv/destroy/"},
@@ -39,9 +39,9 @@ func TestH19GoneVersions(t *testing.T) {
 	}
 }
 
-// TestH19ForeignGoneVersions verifies that a record of another client is a conflict, even if its
+// TestForeignGoneVersions verifies that a record of another client is a conflict, even if its
 // version was deleted.
-func TestH19ForeignGoneVersions(t *testing.T) {
+func TestForeignGoneVersions(t *testing.T) {
 	for how, call := range map[string][2]string{
 		"deleted":   {http.MethodDelete, "kv/data/"},
 		"destroyed": {http.MethodPost, "kv/destroy/"},
@@ -55,8 +55,8 @@ func TestH19ForeignGoneVersions(t *testing.T) {
 	}
 }
 
-// TestH19CASRequired verifies that all writes work on an engine that requires check-and-set.
-func TestH19CASRequired(t *testing.T) {
+// TestCASRequired verifies that all writes work on an engine that requires check-and-set.
+func TestCASRequired(t *testing.T) {
 	path, p := "strict", newProvider(t)
 	admin(t, http.MethodPost, "kv/metadata/"+path+"-other", `{"cas_required":true}`)
 	s := record(t, path+"-other")
@@ -89,9 +89,9 @@ func TestH19CASRequired(t *testing.T) {
 	}
 }
 
-// TestH19SecondWriter verifies that a write by another client during a reconcile is not lost, and
+// TestSecondWriter verifies that a write by another client during a reconcile is not lost, and
 // that the provider still makes its change.
-func TestH19SecondWriter(t *testing.T) {
+func TestSecondWriter(t *testing.T) {
 	path, p := "second-writer", newProvider(t)
 	s := record(t, path)
 	p.apply(t, s)

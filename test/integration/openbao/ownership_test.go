@@ -31,9 +31,9 @@ func without(custom map[string]string, key string) map[string]string {
 	return custom
 }
 
-// TestH21HandMade verifies that a record of another client is not changed until an administrator
+// TestUnmanagedSecret verifies that a record of another client is not changed until an administrator
 // allows its adoption. Then its password, its other keys and its custom metadata stay.
-func TestH21HandMade(t *testing.T) {
+func TestUnmanagedSecret(t *testing.T) {
 	for name, tags := range map[string]map[string]string{"plain": nil, "tagged": {"team": "x"}} {
 		t.Run(name, func(t *testing.T) {
 			path, p := "hand-made/"+name, newProvider(t)
@@ -76,9 +76,9 @@ func TestH21HandMade(t *testing.T) {
 	}
 }
 
-// TestH21OthersTags verifies that custom metadata of other clients stays, and that a record without
+// TestUnmanagedMetadata verifies that custom metadata of other clients stays, and that a record without
 // space for the provider's metadata is not adopted.
-func TestH21OthersTags(t *testing.T) {
+func TestUnmanagedMetadata(t *testing.T) {
 	path, p := "others-tags", newProvider(t)
 	s := record(t, path)
 	p.apply(t, s)
@@ -108,8 +108,8 @@ func TestH21OthersTags(t *testing.T) {
 	assertUnchanged(t, path, was)
 }
 
-// TestH21TwoControlPlanes verifies that a record of another control plane is a conflict.
-func TestH21TwoControlPlanes(t *testing.T) {
+// TestTwoControlPlanes verifies that a record of another control plane is a conflict.
+func TestTwoControlPlanes(t *testing.T) {
 	path, here := "two-planes", newProvider(t)
 	s := record(t, path)
 	here.apply(t, s)
@@ -127,9 +127,9 @@ func TestH21TwoControlPlanes(t *testing.T) {
 	assertUnchanged(t, path, was)
 }
 
-// TestH23Delete verifies that Delete removes a record with all versions, and that Retain keeps all
+// TestDelete verifies that Delete removes a record with all versions, and that Retain keeps all
 // of them.
-func TestH23Delete(t *testing.T) {
+func TestDelete(t *testing.T) {
 	for _, policy := range []commonv1alpha1.DeletionPolicy{commonv1alpha1.DeletionRetain, "", commonv1alpha1.DeletionDelete} {
 		t.Run("policy "+string(policy), func(t *testing.T) {
 			path, p := "delete/policy-"+string(policy)+"-", newProvider(t)
@@ -177,9 +177,9 @@ func TestH23Delete(t *testing.T) {
 	}
 }
 
-// TestH23NotOurs verifies that a record is not deleted if its custom metadata does not have the
+// TestDeleteKeepsUnmanagedSecret verifies that a record is not deleted if its custom metadata does not have the
 // object any more, even if it changed during the deletion.
-func TestH23NotOurs(t *testing.T) {
+func TestDeleteKeepsUnmanagedSecret(t *testing.T) {
 	for _, key := range []string{"terdut-managed-by", "terdut-holder", "terdut-control-plane"} {
 		for _, late := range []bool{false, true} {
 			path, p := fmt.Sprintf("not-ours/%s/%t", key, late), newProvider(t)
@@ -215,8 +215,8 @@ func TestH23NotOurs(t *testing.T) {
 	}
 }
 
-// TestH23AlreadyGone verifies that an object can be deleted if its record does not exist.
-func TestH23AlreadyGone(t *testing.T) {
+// TestAlreadyGone verifies that an object can be deleted if its record does not exist.
+func TestAlreadyGone(t *testing.T) {
 	path, p := "already-gone", newProvider(t)
 	s := record(t, path)
 	p.apply(t, s)

@@ -70,9 +70,9 @@ var otherWrites = map[string]string{
 	"none": "", "adds": `{"user":"shop","password":%s,"theirs":1.10}`, "replaces": `{"user":"shop","password":"by hand"}`, "drops": `{"user":"shop"}`,
 }
 
-// TestH22OneVersionPerTrigger verifies that a trigger creates exactly one new version with a new
+// TestOneVersionPerTrigger verifies that a trigger creates exactly one new version with a new
 // password. The provider is killed at each call, and another client writes the record at any time.
-func TestH22OneVersionPerTrigger(t *testing.T) {
+func TestOneVersionPerTrigger(t *testing.T) {
 	p := newProvider(t)
 	s := record(t, "rotation/clean")
 	p.apply(t, s)
@@ -158,9 +158,9 @@ func TestH22OneVersionPerTrigger(t *testing.T) {
 	}
 }
 
-// TestH22KilledCreate verifies that a creation that is killed at any call ends with one version and
+// TestKilledCreate verifies that a creation that is killed at any call ends with one version and
 // the first password.
-func TestH22KilledCreate(t *testing.T) {
+func TestKilledCreate(t *testing.T) {
 	p := newProvider(t)
 	s := record(t, "create/clean")
 	p.apply(t, s)
@@ -189,8 +189,8 @@ func TestH22KilledCreate(t *testing.T) {
 	}
 }
 
-// TestH22KilledDelete verifies that a deletion that is killed at any call finishes.
-func TestH22KilledDelete(t *testing.T) {
+// TestKilledDelete verifies that a deletion that is killed at any call finishes.
+func TestKilledDelete(t *testing.T) {
 	for i := range 3 {
 		for _, reached := range []bool{false, true} {
 			path := fmt.Sprintf("delete/%d-%t", i, reached)

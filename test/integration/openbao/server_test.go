@@ -34,9 +34,9 @@ func policyFor(t *testing.T, mount string) string {
 	return p + "\n" + strings.ReplaceAll(p, `"kv/`, `"`+mount+`/`)
 }
 
-// TestH20WrongMount verifies the reasons for a mount that does not exist or is not a KV version 2
+// TestWrongMount verifies the reasons for a mount that does not exist or is not a KV version 2
 // engine.
-func TestH20WrongMount(t *testing.T) {
+func TestWrongMount(t *testing.T) {
 	if err := bao.MountKV(t.Context(), "kv-one", 1); err != nil {
 		t.Fatal(err)
 	}
@@ -80,9 +80,9 @@ func TestH20WrongMount(t *testing.T) {
 	}
 }
 
-// TestH20Sealed verifies that a creation and a deletion finish after the server was sealed in the
+// TestSealed verifies that a creation and a deletion finish after the server was sealed in the
 // middle.
-func TestH20Sealed(t *testing.T) {
+func TestSealed(t *testing.T) {
 	path, p := "sealed", newProvider(t)
 	unseal := func() {
 		if err := bao.Unseal(context.WithoutCancel(t.Context())); err != nil {
@@ -214,9 +214,9 @@ func appRoleOf(t *testing.T, name string, settings map[string]any) (*v1alpha1.Cl
 	return pc, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: name}, Data: map[string][]byte{"id": []byte(id)}}
 }
 
-// TestH20Namespaces verifies that two provider configs with different namespaces write different
+// TestNamespaces verifies that two provider configs with different namespaces write different
 // records.
-func TestH20Namespaces(t *testing.T) {
+func TestNamespaces(t *testing.T) {
 	address, logins := namespaces(t)
 	one, secret := appRoleOf(t, "namespaces", map[string]any{"token_ttl": "1h"})
 	one.Spec.Address = address

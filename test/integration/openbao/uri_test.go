@@ -42,9 +42,9 @@ func composed(t *testing.T) []v1alpha1.DataItem {
 	return nil
 }
 
-// TestH13URI verifies for unusual names and passwords that the URI matches the single keys, and
+// TestURI verifies for unusual names and passwords that the URI matches the single keys, and
 // that pgx and libpq can log in with it.
-func TestH13URI(t *testing.T) {
+func TestURI(t *testing.T) {
 	pg, err := postgres.Start(t.Context(), postgres.Options{Dir: t.TempDir(), TLS: true})
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestH27Password(t *testing.T) {
+func TestPassword(t *testing.T) {
 	type args struct {
 		length  int
 		symbols bool
@@ -73,17 +73,17 @@ func TestH27Password(t *testing.T) {
 	}
 }
 
-// TestH27Alphabet verifies that no character needs escaping in shells, connection strings, URIs and
+// TestAlphabet verifies that no character needs escaping in shells, connection strings, URIs and
 // configuration files.
-func TestH27Alphabet(t *testing.T) {
+func TestAlphabet(t *testing.T) {
 	const special = "\"'`\\$&;|<>()[]{}#/? \t\r\n"
 	if i := strings.IndexAny(lower+upper+digits+symbols, special); i >= 0 {
 		t.Errorf("character %d of the alphabet needs escaping", i)
 	}
 }
 
-// TestH27Source verifies that two processes generate different passwords.
-func TestH27Source(t *testing.T) {
+// TestPasswordsDifferBetweenProcesses verifies that two processes generate different passwords.
+func TestPasswordsDifferBetweenProcesses(t *testing.T) {
 	const child = "TERDUT_TEST_GENERATE"
 	if os.Getenv(child) != "" {
 		p, err := Password(MaxLength, true)
@@ -95,7 +95,7 @@ func TestH27Source(t *testing.T) {
 	}
 	var passwords [2]string
 	for i := range passwords {
-		c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestH27Source$")
+		c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestPasswordsDifferBetweenProcesses$")
 		c.Env = append(os.Environ(), child+"=1")
 		out, err := c.Output()
 		if err != nil {
@@ -112,9 +112,9 @@ func TestH27Source(t *testing.T) {
 	}
 }
 
-// TestH27Spread verifies with a chi-squared test that all characters are equally likely. Taking the
+// TestUniformDistribution verifies with a chi-squared test that all characters are equally likely. Taking the
 // remainder of a random byte, for example, would make the first eight characters more likely.
-func TestH27Spread(t *testing.T) {
+func TestUniformDistribution(t *testing.T) {
 	const samples, length = 10000, 32
 	alphabet := lower + upper + digits
 	counts := map[rune]float64{}

@@ -10,10 +10,10 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// TestRemadeTeamHoldsBack verifies the deletion of an object while its Team was created again and
+// TestDeletionWaitsForRecreatedTeam verifies the deletion of an object while its Team was created again and
 // has no key yet. The deletion waits. Then the item is deleted if the Team has the same team as
 // before, and remains otherwise.
-func TestRemadeTeamHoldsBack(t *testing.T) {
+func TestDeletionWaitsForRecreatedTeam(t *testing.T) {
 	for name, end := range map[string]func(w *world, is *v1alpha1.Team, c credential.Credential) (left bool){
 		"SameTeam": func(w *world, is *v1alpha1.Team, c credential.Credential) bool {
 			w.credential(is.Name, func(n *credential.Credential) {

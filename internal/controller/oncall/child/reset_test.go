@@ -74,9 +74,9 @@ func reset(t *testing.T, w *world, second, third string) {
 	}
 }
 
-// TestResetHalfMade verifies that a new integration does not get the webhook of a lost one with the
+// TestResetAfterPartialCreate verifies that a new integration does not get the webhook of a lost one with the
 // same id.
-func TestResetHalfMade(t *testing.T) {
+func TestResetAfterPartialCreate(t *testing.T) {
 	w := newWorld(t)
 	o := webhook("alerts")
 	w.Create(o)

@@ -9,9 +9,9 @@ import (
 	"github.com/ryuvia/provider-terdut/test/terdutserver"
 )
 
-// TestH31TwoUsers verifies that nothing is written if two users have a name that the policy uses.
+// TestTwoUsers verifies that nothing is written if two users have a name that the policy uses.
 // The condition has both ids.
-func TestH31TwoUsers(t *testing.T) {
+func TestTwoUsers(t *testing.T) {
 	w := newWorld(t)
 	o := policy("policy")
 	w.Create(o)

@@ -14,8 +14,8 @@ func TestVariants(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			oncalltest.Variant = v
 			for name, test := range map[string]func(*testing.T){
-				"Policy": TestPolicyLife, "Switch": TestSwitchLife, "Integration": TestIntegrationLife, "Rest": TestH43Rest, "NameTaken": TestH28NameTaken,
-				"HalfMade": TestH34HalfMade, "Values": TestH36Values, "LateCreate": TestH38LateCreate, "Reset": TestReset, "OnePolicy": TestOnePolicyOfTwo,
+				"Policy": TestPolicyLifecycle, "Switch": TestSwitchLifecycle, "Integration": TestIntegrationLifecycle, "Rest": TestNoWritesWhenIdle, "NameTaken": TestNameTaken,
+				"HalfMade": TestPartialCreate, "Values": TestEquivalentAndZeroValues, "LateCreate": TestLateCreate, "Reset": TestReset, "OnePolicy": TestOlderPolicyWins,
 			} {
 				t.Run(name, test)
 			}

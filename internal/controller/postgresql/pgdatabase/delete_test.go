@@ -23,8 +23,8 @@ func ownedBy(o postgresql.Owner) func(*postgresql.Facts) {
 	return func(f *postgresql.Facts) { f.RoleRecord.Owner, f.DatabaseRecord.Owner = o, o }
 }
 
-// TestHeld verifies that only the records with this object as their holder belong to it.
-func TestHeld(t *testing.T) {
+// TestOwnedRegistryRows verifies that only the records with this object as their holder belong to it.
+func TestOwnedRegistryRows(t *testing.T) {
 	tenant := postgresql.Owner{ControlPlane: "here", UID: "tenant", Namespace: "shop", Name: "orders", Holder: "uid"}
 	none := postgresql.Owner{}
 	with := func(mods ...func(*postgresql.Facts)) func(*postgresql.Facts) {

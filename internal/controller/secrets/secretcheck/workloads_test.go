@@ -37,9 +37,9 @@ func TestFindingsAreCounted(t *testing.T) {
 	}
 }
 
-// TestH50UsesAreTold verifies that the status lists how a workload uses the Secret, with possible
+// TestUsesAreReported verifies that the status lists how a workload uses the Secret, with possible
 // mistakes, and that this does not change the verdict.
-func TestH50UsesAreTold(t *testing.T) {
+func TestUsesAreReported(t *testing.T) {
 	yes := true
 	d := deployment(envOf("orders-db"))
 	pod := &d.Spec.Template.Spec

@@ -1,0 +1,44 @@
+package child_test
+
+import (
+	"testing"
+
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// released returns how many objects of a kind were released, from the metric.
+func released(t *testing.T, kind string) float64 {
+	t.Helper()
+	families, err := metrics.Registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			if f.GetName() == "terdut_released_total" && m.GetLabel()[0].GetValue() == kind {
+				return m.GetCounter().GetValue()
+			}
+		}
+	}
+	return 0
+}
+
+// TestChildOrphaned verifies that an object which is released because its Team is gone is
+// counted in a metric and reported in an event.
+func TestChildOrphaned(t *testing.T) {
+	forEachKind(t, func(t *testing.T, o setup.Object) {
+		w := newWorld(t)
+		w.Create(o)
+		w.reconcileAll(o)
+		was := released(t, kindOf(o))
+		w.Remove(w.liveTeam("ops"), o)
+		w.reconcileAll(o)
+		w.expectDeleted(o)
+		w.Events.Once(t, "Warning Released")
+		if n := released(t, kindOf(o)); n != was+1 {
+			t.Errorf("the metric rose by %v, want 1", n-was)
+		}
+	})
+}
