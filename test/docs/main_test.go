@@ -14,7 +14,7 @@ import (
 	"github.com/go-logr/logr"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/ryuvia/provider-terdut/internal/cli"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/cli"
 )
 
 func TestMain(m *testing.M) {

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/cli"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/cli"
 )
 
 var (

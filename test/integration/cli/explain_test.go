@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
-	"github.com/ryuvia/provider-terdut/internal/cli"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/cli"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao/baosecret"

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
-	"github.com/ryuvia/provider-terdut/internal/cli"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/cli"
 )
 
 var tenants = flag.Int("tenants", 6, "number of Tenants for preview")

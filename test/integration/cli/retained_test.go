@@ -23,7 +23,7 @@ import (
 	kv "github.com/ryuvia/provider-terdut/cluster/local/openbao"
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
 	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
-	"github.com/ryuvia/provider-terdut/internal/cli"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/cli"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 )
