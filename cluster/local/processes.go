@@ -49,9 +49,9 @@ func (p *Plane) wait(ctx context.Context, what string, check func(context.Contex
 	return process.Poll(ctx, process.Report(check, func(err error) { p.report("still waiting for %s: %v", what, err) }))
 }
 
-// Kill kills a process of the plane, for example toolchain.Crossplane. It is restarted at once, and
-// Kill does not wait until it is ready.
-func (p *Plane) Kill(name string) error {
+// Restart kills a process of the control plane, for example toolchain.Crossplane, and starts it again.
+// It does not wait until it is ready.
+func (p *Plane) Restart(name string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	proc, ok := p.processes[name]

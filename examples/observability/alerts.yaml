@@ -71,13 +71,13 @@ groups:
       summary: '{{ $labels.controller }} is slow'
       description: One reconcile in ten takes more than {{ $value | humanizeDuration }}. The timeout is one minute.
       runbook_url: https://github.com/ryuvia/provider-terdut/blob/main/docs/operations.md#providerterdutslow
-  - alert: ProviderTerdutReleased
-    expr: sum by (kind) (increase(terdut_released_total[1h])) > 0
+  - alert: ProviderTerdutOrphaned
+    expr: sum by (kind) (increase(terdut_orphaned_total[1h])) > 0
     labels: {severity: warning}
     annotations:
       summary: '{{ $labels.kind }} objects were released'
       description: Objects were deleted without deleting their external resources, because their provider config or its credentials no longer existed.
-      runbook_url: https://github.com/ryuvia/provider-terdut/blob/main/docs/operations.md#providerterdutreleased
+      runbook_url: https://github.com/ryuvia/provider-terdut/blob/main/docs/operations.md#providerterdutorphaned
   - alert: ProviderTerdutRotationOverdue
     # Every provider counts the same objects.
     expr: max(terdut_rotation_overdue) > 0

@@ -24,8 +24,8 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local"
 )
 
-// patience bounds how long the API server may take to apply a change of policies or roles.
-const patience = 4 * time.Minute
+// waitTimeout bounds how long the API server may take to apply a change of policies or roles.
+const waitTimeout = 4 * time.Minute
 
 var (
 	plane *local.Plane
@@ -165,7 +165,7 @@ func inNamespace(ns, name string) metav1.ObjectMeta {
 // eventually repeats a check until it succeeds.
 func eventually(t *testing.T, what string, check func() error) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(waitTimeout); ; time.Sleep(100 * time.Millisecond) {
 		err := check()
 		if err == nil {
 			return

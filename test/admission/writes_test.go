@@ -145,7 +145,7 @@ func providerWrites(t *testing.T, provider client.Client) {
 		t.Fatal(err)
 	}
 	lease, err := resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock, local.SystemNamespace, "provider-terdut.terdut.ryuvia.com",
-		resourcelock.ResourceLockConfig{Identity: "pod"}, cfg, patience)
+		resourcelock.ResourceLockConfig{Identity: "pod"}, cfg, waitTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}

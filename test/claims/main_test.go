@@ -12,8 +12,8 @@ import (
 	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
-// patience is the timeout for each condition.
-const patience = 5 * time.Minute
+// waitTimeout is the timeout for each condition.
+const waitTimeout = 5 * time.Minute
 
 var p *product.Product
 

@@ -20,8 +20,8 @@ import (
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 )
 
-// patience is the timeout for each condition.
-const patience = 4 * time.Minute
+// waitTimeout is the timeout for each condition.
+const waitTimeout = 4 * time.Minute
 
 var externalSecretKind = schema.GroupVersionKind{Group: "external-secrets.io", Version: "v1", Kind: "ExternalSecret"}
 
@@ -53,7 +53,7 @@ func deleteNamespace(t *testing.T, name string) {
 // eventually waits until a check succeeds. It does not stop the test, so that cleanups can use it.
 func eventually(t *testing.T, what string, check func(context.Context) error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := p.WaitFor(ctx, what, check); err != nil {
 		t.Errorf("%v", err)

@@ -135,7 +135,7 @@ func (l *life) end(ctx context.Context, op operation) error {
 
 // until polls a check until it succeeds or the Tenant's time is over.
 func (l *life) until(ctx context.Context, check func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, l.patience)
+	ctx, cancel := context.WithTimeout(ctx, l.waitTimeout)
 	defer cancel()
 	t := time.NewTicker(pollInterval)
 	defer t.Stop()
@@ -150,7 +150,7 @@ func (l *life) until(ctx context.Context, check func(context.Context) error) err
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("not recovered after %s: %w", l.patience, last)
+			return fmt.Errorf("not recovered after %s: %w", l.waitTimeout, last)
 		case <-t.C:
 		}
 	}

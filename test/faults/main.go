@@ -25,9 +25,9 @@ import (
 )
 
 type cli struct {
-	Sample   int           `help:"Number of faults to inject, spread evenly over all writes. Default: all."`
-	Workers  int           `default:"4" help:"Number of Tenants at a time while servers fail. The provider is killed with one Tenant at a time."`
-	Patience time.Duration `default:"5m" help:"Time for a Tenant to recover. Faults injected for other Tenants can delay it by some back-offs."`
+	Sample  int           `help:"Number of faults to inject, spread evenly over all writes. Default: all."`
+	Workers int           `default:"4" help:"Number of Tenants at a time while servers fail. The provider is killed with one Tenant at a time."`
+	Timeout time.Duration `default:"5m" help:"Time for a Tenant to recover. Faults injected for other Tenants can delay it by some back-offs."`
 }
 
 func main() {
@@ -55,7 +55,7 @@ func (c *cli) run(ctx context.Context, out io.Writer) error {
 func (c *cli) inject(ctx context.Context, dir string, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w, err := startWorld(ctx, dir, c.Patience)
+	w, err := startWorld(ctx, dir, c.Timeout)
 	if err != nil {
 		return err
 	}

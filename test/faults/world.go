@@ -32,12 +32,12 @@ type world struct {
 	watch    client.WithWatch
 	// documented has the condition reasons of the operations page, and all other words in code
 	// style there.
-	documented map[string]bool
-	patience   time.Duration
+	documented  map[string]bool
+	waitTimeout time.Duration
 }
 
-func startWorld(ctx context.Context, dir string, patience time.Duration) (*world, error) {
-	w := &world{injector: newInjector(), patience: patience, documented: map[string]bool{}}
+func startWorld(ctx context.Context, dir string, waitTimeout time.Duration) (*world, error) {
+	w := &world{injector: newInjector(), waitTimeout: waitTimeout, documented: map[string]bool{}}
 	root, err := toolchain.Root(ctx)
 	if err != nil {
 		return nil, err

@@ -37,7 +37,7 @@ func namespace(t *testing.T) string {
 
 func eventually(t *testing.T, what string, check func(context.Context) error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	if err := p.WaitFor(ctx, what, check); err != nil {
 		t.Fatal(err)

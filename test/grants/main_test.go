@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// patience is the timeout for each condition.
-	patience = 4 * time.Minute
+	// waitTimeout is the timeout for each condition.
+	waitTimeout = 4 * time.Minute
 	// providerUser is the user name of the provider's ServiceAccount.
 	providerUser = "system:serviceaccount:" + local.SystemNamespace + ":provider-terdut"
 )

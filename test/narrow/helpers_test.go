@@ -32,7 +32,7 @@ var errNotYet = errors.New("not yet")
 
 func eventually(t *testing.T, what string, check func(context.Context) error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	if err := p.WaitFor(ctx, what, check); err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func followPage(t *testing.T) {
 	if err := os.Symlink(kubectl, filepath.Join(bin, "kubectl")); err != nil {
 		t.Fatal(err)
 	}
-	c := exec.CommandContext(t.Context(), "timeout", fmt.Sprint(patience.Seconds()), "bash", "-c", commands)
+	c := exec.CommandContext(t.Context(), "timeout", fmt.Sprint(waitTimeout.Seconds()), "bash", "-c", commands)
 	c.Dir, c.Env = root, append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "KUBECONFIG="+p.Plane.Kubeconfig)
 	if said, err := c.CombinedOutput(); err != nil || !bytes.Contains(said, []byte("provider-terdut-narrow")) {
 		t.Fatalf("the commands failed: %v\n%s\noutput:\n%s", err, commands, said)

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// patience is the timeout for each condition.
-	patience = 4 * time.Minute
+	// waitTimeout is the timeout for each condition.
+	waitTimeout = 4 * time.Minute
 	// account is the provider's ServiceAccount.
 	account = "provider-terdut"
 	user    = "system:serviceaccount:" + local.SystemNamespace + ":" + account

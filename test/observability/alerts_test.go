@@ -87,9 +87,9 @@ var inputs = map[string]struct{ fires, quiet []line }{
 		fires: []line{{slowSeconds + `{controller="` + pgdatabase + `", le="20"}`, rises(1)}, {slowSeconds + `{controller="` + pgdatabase + `", le="60"}`, rises(10)}, {slowSeconds + `{controller="` + pgdatabase + `", le="+Inf"}`, rises(10)}},
 		quiet: []line{{slowSeconds + `{controller="` + pgdatabase + `", le="20"}`, rises(10)}, {slowSeconds + `{controller="` + pgdatabase + `", le="60"}`, rises(10)}, {slowSeconds + `{controller="` + pgdatabase + `", le="+Inf"}`, rises(10)}},
 	},
-	"ProviderTerdutReleased": {
-		fires: []line{{`terdut_released_total{kind="BaoSecret"}`, stepsAt}},
-		quiet: []line{{`terdut_released_total{kind="BaoSecret"}`, is(7)}},
+	"ProviderTerdutOrphaned": {
+		fires: []line{{`terdut_orphaned_total{kind="BaoSecret"}`, stepsAt}},
+		quiet: []line{{`terdut_orphaned_total{kind="BaoSecret"}`, is(7)}},
 	},
 	"ProviderTerdutRotationOverdue": {
 		fires: []line{{`terdut_rotation_overdue{instance="a"}`, is(2)}, {`terdut_rotation_overdue{instance="b"}`, is(2)}},

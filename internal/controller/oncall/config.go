@@ -111,18 +111,18 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 
 	s, err := p.oncall.Server(ctx, pc)
 	if err != nil {
-		return setup.SetHealthy(pc, connect.TerdutReason(err), err.Error())
+		return setup.SetProbeResult(pc, connect.TerdutReason(err), err.Error())
 	}
 	status.Server = v1alpha1.ServerObservation{Endpoint: s.Endpoint}
 	tls, err := s.Client.Healthy(ctx)
 	if err != nil {
-		return setup.SetHealthy(pc, connect.TerdutReason(err), err.Error())
+		return setup.SetProbeResult(pc, connect.TerdutReason(err), err.Error())
 	}
 	status.Server.TLS = tls
 	if _, err := s.Client.FindTeam(ctx, probeName); err != nil {
-		return setup.SetHealthy(pc, connect.TerdutReason(err), strings.ReplaceAll(err.Error(), "find team \""+probeName+"\"", "search for teams, which needs an instance-scoped key"))
+		return setup.SetProbeResult(pc, connect.TerdutReason(err), strings.ReplaceAll(err.Error(), "find team \""+probeName+"\"", "search for teams, which needs an instance-scoped key"))
 	}
-	return setup.SetHealthy(pc, v1alpha1.ReasonProbed, "")
+	return setup.SetProbeResult(pc, v1alpha1.ReasonProbed, "")
 }
 
 func statusOf(pc resource.ProviderConfig) *v1alpha1.ProviderConfigStatus {

@@ -27,7 +27,7 @@ func TestUnreachable(t *testing.T) {
 	m := newTeam("platform")
 	w.Create(m)
 	w.reconcileUntilReady(m)
-	w.Patience = time.Nanosecond
+	w.GracePeriod = time.Nanosecond
 	w.Start()
 	answer := w.dropResponses()
 	w.Remove(m)
@@ -69,13 +69,13 @@ func TestOrphaned(t *testing.T) {
 			if err := w.Reconcile(m); err == nil || !w.Load(m) {
 				t.Error("the object was released after the first failure")
 			}
-			w.Patience = time.Nanosecond
+			w.GracePeriod = time.Nanosecond
 			w.Start()
 			if err := w.reconcileAll(4, m); err != nil || w.Load(m) {
 				t.Errorf("the object still exists: %v", err)
 			}
-			if !w.Events.Has("Released") {
-				t.Error("there is no event Released")
+			if !w.Events.Has("Orphaned") {
+				t.Error("there is no event Orphaned")
 			}
 			if len(w.credentials()) != 1 {
 				t.Error("its credential still exists")

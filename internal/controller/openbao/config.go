@@ -81,7 +81,7 @@ func probe(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig
 	if err != nil {
 		message = err.Error()
 	}
-	return setup.SetHealthy(pc, reason, message)
+	return setup.SetProbeResult(pc, reason, message)
 }
 
 func check(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig) (v1alpha1.ServerObservation, xpv2.ConditionReason, error) {

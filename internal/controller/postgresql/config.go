@@ -118,7 +118,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 		MissingPrivileges: r.Missing,
 		RetainedDatabases: retained,
 	}
-	return setup.SetHealthy(pc, reason, message)
+	return setup.SetProbeResult(pc, reason, message)
 }
 
 // existing returns the UIDs of all PGDatabases, and of the composites that control them. A new
@@ -168,7 +168,7 @@ func retainedMetric(kube client.Reader) prometheus.Collector {
 // unhealthy reports an error, and removes the last observation of the server.
 func unhealthy(pc resource.ProviderConfig, err error) bool {
 	statusOf(pc).Server = v1alpha1.ServerObservation{}
-	return setup.SetHealthy(pc, ReasonOf(err), err.Error())
+	return setup.SetProbeResult(pc, ReasonOf(err), err.Error())
 }
 
 // verdict returns ReasonProbed if the provider can use the server, or else the next step.

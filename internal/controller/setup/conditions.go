@@ -40,9 +40,9 @@ func since(o resource.Conditioned, c xpv2.Condition) xpv2.Condition {
 	return c
 }
 
-// SetHealthy sets the condition Healthy of a provider config, and reports whether it is True. That
+// SetProbeResult sets the condition Healthy of a provider config, and reports whether it is True. That
 // is the case only with the reason Probed.
-func SetHealthy(pc resource.ProviderConfig, r xpv2.ConditionReason, message string) bool {
+func SetProbeResult(pc resource.ProviderConfig, r xpv2.ConditionReason, message string) bool {
 	c := Condition("Healthy", corev1.ConditionFalse, r, message)
 	if r == "Probed" {
 		c.Status = corev1.ConditionTrue

@@ -24,7 +24,7 @@ type Object interface {
 type connector[T Object] struct {
 	managed.TypedExternalConnector[T]
 
-	release *releaser
+	orphaner *orphaner
 	// policies is true if the reconciler supports management policies.
 	policies bool
 }
@@ -32,7 +32,7 @@ type connector[T Object] struct {
 func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
 	e, err := c.TypedExternalConnector.Connect(ctx, mg)
 	if err != nil {
-		if c.release.release(ctx, mg, err) {
+		if c.orphaner.orphan(ctx, mg, err) {
 			return connect.Waiting[T](connect.ReasonOf(err, ReasonUnknown), err.Error()), nil
 		}
 		markUnknown(mg, err)

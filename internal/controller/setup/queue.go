@@ -22,22 +22,22 @@ func (o Options) ForControllerRuntime() controller.Options {
 	limit := max(c.MaxConcurrentReconciles, 1)
 	c.MaxConcurrentReconciles = busyNamespaces * limit
 	c.NewQueue = func(name string, r workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-		return newQueue(name, r, limit)
+		return newFairQueue(name, r, limit)
 	}
 	return c
 }
 
-// A queue is a work queue in which namespaces take turns. It has a maximum number of workers for
+// A fairQueue is a work queue in which namespaces are served round-robin. It has a maximum number of workers for
 // each namespace.
-type queue struct {
+type fairQueue struct {
 	workqueue.TypedRateLimitingInterface[reconcile.Request]
 
-	turns *turns
+	roundRobin *roundRobin
 }
 
-func newQueue(name string, r workqueue.TypedRateLimiter[reconcile.Request], limit int) *queue {
-	t := &turns{limit: limit, waiting: map[string][]reconcile.Request{}, running: map[string]int{}}
-	return &queue{turns: t, TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(r, workqueue.TypedRateLimitingQueueConfig[reconcile.Request]{
+func newFairQueue(name string, r workqueue.TypedRateLimiter[reconcile.Request], limit int) *fairQueue {
+	t := &roundRobin{limit: limit, waiting: map[string][]reconcile.Request{}, running: map[string]int{}}
+	return &fairQueue{roundRobin: t, TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(r, workqueue.TypedRateLimitingQueueConfig[reconcile.Request]{
 		DelayingQueue: workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[reconcile.Request]{
 			Name:  name,
 			Queue: workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: t}),
@@ -47,13 +47,13 @@ func newQueue(name string, r workqueue.TypedRateLimiter[reconcile.Request], limi
 
 // Done implements workqueue.TypedInterface. It wakes no other worker, because the worker that calls
 // it calls Get next, and gets the request that can start now.
-func (q *queue) Done(r reconcile.Request) {
-	q.turns.done(r.Namespace)
+func (q *fairQueue) Done(r reconcile.Request) {
+	q.roundRobin.done(r.Namespace)
 	q.TypedRateLimitingInterface.Done(r)
 }
 
-// turns has the waiting requests of a queue. It implements workqueue.Queue.
-type turns struct {
+// roundRobin has the waiting requests of a queue. It implements workqueue.Queue.
+type roundRobin struct {
 	// limit is the maximum number of workers for each namespace.
 	limit int
 
@@ -68,10 +68,10 @@ type turns struct {
 }
 
 // Touch implements workqueue.Queue. A request that is added again keeps its place.
-func (t *turns) Touch(reconcile.Request) {}
+func (t *roundRobin) Touch(reconcile.Request) {}
 
 // Push implements workqueue.Queue.
-func (t *turns) Push(r reconcile.Request) {
+func (t *roundRobin) Push(r reconcile.Request) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if len(t.waiting[r.Namespace]) == 0 {
@@ -81,7 +81,7 @@ func (t *turns) Push(r reconcile.Request) {
 }
 
 // Len returns the number of requests that can start now. While it is 0, workers wait.
-func (t *turns) Len() int {
+func (t *roundRobin) Len() int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	n := 0
@@ -92,7 +92,7 @@ func (t *turns) Len() int {
 }
 
 // Pop implements workqueue.Queue. It is only called if Len is not 0.
-func (t *turns) Pop() reconcile.Request {
+func (t *roundRobin) Pop() reconcile.Request {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	i := slices.IndexFunc(t.order, func(namespace string) bool { return t.running[namespace] < t.limit })
@@ -110,7 +110,7 @@ func (t *turns) Pop() reconcile.Request {
 }
 
 // done frees a worker of a namespace.
-func (t *turns) done(namespace string) {
+func (t *roundRobin) done(namespace string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.running[namespace]--; t.running[namespace] == 0 {

@@ -9,9 +9,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// TestQueue verifies that namespaces take turns, and that each has a maximum number of workers.
+// TestQueue verifies that namespaces are served round-robin, and that each has a maximum number of workers.
 func TestQueue(t *testing.T) {
-	q := newQueue("", ratelimiter.NewController(), 2)
+	q := newFairQueue("", ratelimiter.NewController(), 2)
 	defer q.ShutDown()
 	request := func(name string) reconcile.Request {
 		namespace, name, _ := strings.Cut(name, "/")

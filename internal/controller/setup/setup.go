@@ -59,8 +59,8 @@ type Options struct {
 	UsageInterval time.Duration
 	// DatabaseMetrics is true if each PGDatabase has its own metrics.
 	DatabaseMetrics bool
-	// Patience measures the outages of on-call servers while objects are deleted.
-	Patience *Patience
+	// Outages measures the outages of on-call servers while objects are deleted.
+	Outages *OutageTracker
 }
 
 // A Kind of managed resource and how it is reconciled.
@@ -69,15 +69,15 @@ type Kind[T Object] struct {
 	Object    T
 	List      resource.ManagedList
 	Connector managed.TypedExternalConnector[T]
-	// Soon, when set, reports whether an object waits for a change that no watch reports. It is
+	// PollFast, when set, reports whether an object waits for a change that no watch reports. It is
 	// polled every few seconds then.
-	Soon func(T) bool
+	PollFast func(T) bool
 	// Reconciler has additional options. They override the common ones.
 	Reconciler []managed.ReconcilerOption
 }
 
-// soon is the poll interval of objects for which Kind.Soon is true.
-const soon = 5 * time.Second
+// fastPollInterval is the poll interval of objects for which Kind.PollFast is true.
+const fastPollInterval = 5 * time.Second
 
 func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption {
 	name := managed.ControllerName(k.GVK.GroupKind().String())
@@ -87,7 +87,7 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 	opts := []managed.ReconcilerOption{
 		managed.WithTypedExternalConnector[T](&connector[T]{
 			TypedExternalConnector: k.Connector,
-			release:                &releaser{live: mgr.GetAPIReader(), kind: k.GVK.Kind, recorder: recorder, log: log},
+			orphaner:               &orphaner{live: mgr.GetAPIReader(), kind: k.GVK.Kind, recorder: recorder, log: log},
 			policies:               policies,
 		}),
 		// The default initializer sets the external name to the object's name. Connectors set it
@@ -105,10 +105,10 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 		managed.WithLogger(log),
 		managed.WithRecorder(recorder),
 	}
-	if k.Soon != nil {
+	if k.PollFast != nil {
 		opts = append(opts, managed.WithPollIntervalHook(func(mg resource.Managed, interval time.Duration) time.Duration {
-			if o, ok := mg.(T); ok && k.Soon(o) {
-				return min(interval, soon)
+			if o, ok := mg.(T); ok && k.PollFast(o) {
+				return min(interval, fastPollInterval)
 			}
 			return interval
 		}))
@@ -136,7 +136,7 @@ func Managed[T Object](mgr ctrl.Manager, o Options, k Kind[T], watches ...func(*
 	}
 
 	// Initialise the counter to 0, so that rate() sees the first increment.
-	released.WithLabelValues(k.GVK.Kind)
+	orphaned.WithLabelValues(k.GVK.Kind)
 	name := managed.ControllerName(k.GVK.GroupKind().String())
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named(name).

@@ -48,7 +48,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 		List:      &v1alpha1.BootstrapList{},
 		Connector: NewConnector(o, kube, mgr.GetAPIReader(), recorder),
 		// There is no event when a server becomes available.
-		Soon: func(mg *v1alpha1.Bootstrap) bool {
+		PollFast: func(mg *v1alpha1.Bootstrap) bool {
 			return mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonServerNotReady
 		},
 	}
@@ -96,19 +96,19 @@ func watchTeams(kube client.Reader) func(*builder.Builder) {
 type connector struct {
 	report.Reporter
 
-	terdut   *connect.Terdut
-	store    *credential.Store
-	secrets  *connect.Secrets
-	kube     client.Client
-	live     client.Reader
-	patience *setup.Patience
+	terdut  *connect.Terdut
+	store   *credential.Store
+	secrets *connect.Secrets
+	kube    client.Client
+	live    client.Reader
+	outages *setup.OutageTracker
 }
 
 // NewConnector returns the connector of Bootstraps.
 func NewConnector(o setup.Options, kube client.Client, live client.Reader, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.Bootstrap] {
 	return &connector{
 		Reporter: report.New(o, v1alpha1.BootstrapKind, v1alpha1.TypeBootstrapped, r),
-		terdut:   o.Terdut, store: o.Credentials, secrets: o.Secrets, kube: kube, live: live, patience: o.Patience,
+		terdut:   o.Terdut, store: o.Credentials, secrets: o.Secrets, kube: kube, live: live, outages: o.Outages,
 	}
 }
 

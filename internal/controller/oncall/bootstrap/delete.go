@@ -41,14 +41,14 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.
 	}
 	err := e.remove(ctx, mg)
 	unreachable := terdut.IsUnavailable(err) || terdut.IsNotAPI(err) || terdut.IsUnauthorized(err)
-	if unreachable && e.patience.Exhausted(e.cred.Endpoint) {
+	if unreachable && e.outages.GracePeriodExpired(e.cred.Endpoint) {
 		// Nothing needs the account any more. The credential is retained in case the server comes
 		// back.
 		e.Release(mg, err)
 		return managed.ExternalDelete{}, e.retain(ctx, mg)
 	}
 	if !unreachable {
-		e.patience.Reset(e.cred.Endpoint)
+		e.outages.Reset(e.cred.Endpoint)
 	}
 	if err != nil {
 		return managed.ExternalDelete{}, e.Fail(mg, err)

@@ -17,7 +17,7 @@ func released(t *testing.T, kind string) float64 {
 	}
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
-			if f.GetName() == "terdut_released_total" && m.GetLabel()[0].GetValue() == kind {
+			if f.GetName() == "terdut_orphaned_total" && m.GetLabel()[0].GetValue() == kind {
 				return m.GetCounter().GetValue()
 			}
 		}
@@ -36,7 +36,7 @@ func TestChildOrphaned(t *testing.T) {
 		w.Remove(w.liveTeam("ops"), o)
 		w.reconcileAll(o)
 		w.expectDeleted(o)
-		w.Events.Once(t, "Warning Released")
+		w.Events.Once(t, "Warning Orphaned")
 		if n := released(t, kindOf(o)); n != was+1 {
 			t.Errorf("the metric rose by %v, want 1", n-was)
 		}

@@ -46,8 +46,8 @@ type World struct {
 	// Kube is the cluster as its users see it.
 	Kube client.WithWatch
 
-	// Patience is setup.Patience.Limit. It takes effect with the next Start.
-	Patience time.Duration
+	// GracePeriod is setup.OutageTracker.GracePeriod. It takes effect with the next Start.
+	GracePeriod time.Duration
 
 	// Wire, Client and Options belong to the provider that runs now.
 	Wire    *Wire
@@ -111,7 +111,7 @@ func (w *World) Start() {
 	secrets, store := connect.NewSecrets(w.Client, w.Client), credential.NewStore(w.Client, System)
 	w.Options = setup.Options{
 		Options:      controller.Options{Logger: logging.NewNopLogger()},
-		ControlPlane: "here", Secrets: secrets, Terdut: clients, Credentials: store, Patience: &setup.Patience{Limit: w.Patience},
+		ControlPlane: "here", Secrets: secrets, Terdut: clients, Credentials: store, Outages: &setup.OutageTracker{GracePeriod: w.GracePeriod},
 		Oncall: connect.NewOncall(w.Client, secrets, store, clients, nil),
 	}
 	w.bootstraps = bootstrap.NewConnector(w.Options, w.Client, w.Client, w.Events)

@@ -104,7 +104,7 @@ func (r Reporter) Warning(mg setup.Object, reason event.Reason, format string, a
 
 // Release reports that the finalizer is removed without deleting the external resource.
 func (r Reporter) Release(mg setup.Object, cause error) {
-	setup.Release(mg, r.Kind, r.Recorder, r.Log, cause)
+	setup.ReportOrphaned(mg, r.Kind, r.Recorder, r.Log, cause)
 }
 
 // A StopError is a problem that a user must solve, or a step that the object waits for.

@@ -24,11 +24,11 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.Exter
 		err = e.remove(ctx, mg)
 	}
 	if !unreachable(err) {
-		e.patience.Reset(e.cred.Endpoint)
+		e.outages.Reset(e.cred.Endpoint)
 	}
 	switch s := (*report.StopError)(nil); {
 	case err == nil:
-	case configDeleted && unreachable(err) && (e.unusable != nil || e.patience.Exhausted(e.cred.Endpoint)):
+	case configDeleted && unreachable(err) && (e.unusable != nil || e.outages.GracePeriodExpired(e.cred.Endpoint)):
 		// The provider config is deleted too, so the server may never be reachable again.
 		e.Release(mg, err)
 	case errors.As(err, &s):

@@ -58,18 +58,18 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 type connector struct {
 	report.Reporter
 
-	oncall   *connect.Oncall
-	store    *credential.Store
-	kube     client.Client
-	patience *setup.Patience
-	creates  identity.Creates
+	oncall  *connect.Oncall
+	store   *credential.Store
+	kube    client.Client
+	outages *setup.OutageTracker
+	creates identity.Creates
 }
 
 // NewConnector returns the connector of Teams.
 func NewConnector(o setup.Options, kube client.Client, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.Team] {
 	return &connector{
 		Reporter: report.New(o, v1alpha1.TeamKind, v1alpha1.TypeTeamReady, r),
-		oncall:   o.Oncall, store: o.Credentials, kube: kube, patience: o.Patience,
+		oncall:   o.Oncall, store: o.Credentials, kube: kube, outages: o.Outages,
 	}
 }
 

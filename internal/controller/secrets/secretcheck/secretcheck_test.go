@@ -128,44 +128,44 @@ func TestObserve(t *testing.T) {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject()},
 			verdict: "True RulesSatisfied", want: map[xpv2.ConditionType]string{es: "True RulesSatisfied"},
 		},
-		"H48 ExternalSecret without status": {
+		"ExternalSecret without status": {
 			mg:      check(withES),
 			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { delete(o, "status") })},
 			verdict: "False ExternalSecretNotReady", want: map[xpv2.ConditionType]string{val: "True RulesSatisfied"},
 		},
-		"H48 ExternalSecret ready for an old generation": {
+		"ExternalSecret ready for an old generation": {
 			mg:      check(withES),
 			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { o["metadata"].(map[string]any)["generation"] = int64(3) })},
 			verdict: "False ExternalSecretNotReady",
 		},
-		"H48 ExternalSecret with another target": {
+		"ExternalSecret with another target": {
 			mg:      check(withES),
 			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { delete(o["spec"].(map[string]any), "target") })},
 			verdict: "False ExternalSecretTargetMismatch",
 		},
-		"H48 ExternalSecret is not the owner": {
+		"ExternalSecret is not the owner": {
 			mg: check(withES), objects: []client.Object{secret(), externalSecretObject()},
 			verdict: "False ExternalSecretNotOwner",
 		},
-		"H48 two ExternalSecrets": {
+		"two ExternalSecrets": {
 			mg:      check(withES),
 			objects: []client.Object{owned, externalSecretObject(), externalSecretObject(func(o map[string]any) { o["metadata"].(map[string]any)["name"] = "other" })},
 			verdict: "False ExternalSecretTargetContested",
 		},
-		"H48 another ExternalSecret writes a ConfigMap": {
+		"another ExternalSecret writes a ConfigMap": {
 			mg:      check(withES),
 			objects: []client.Object{owned, externalSecretObject(), externalSecretObject(writing("ConfigMap"), func(o map[string]any) { o["metadata"].(map[string]any)["name"] = "other" })},
 			verdict: "True RulesSatisfied",
 		},
-		"H48 ExternalSecret writes a ConfigMap": {
+		"ExternalSecret writes a ConfigMap": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject(writing("ConfigMap"))},
 			verdict: "False ExternalSecretTargetMismatch",
 		},
-		"H48 ExternalSecret with a manifest for a Secret": {
+		"ExternalSecret with a manifest for a Secret": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject(writing("Secret"))},
 			verdict: "True RulesSatisfied",
 		},
-		"H48 ExternalSecret ready, Secret deleted": {
+		"ExternalSecret ready, Secret deleted": {
 			mg: check(withES), objects: []client.Object{externalSecretObject()},
 			verdict: "False SecretNotFound", want: map[xpv2.ConditionType]string{exists: "False SecretNotFound"},
 		},

@@ -33,7 +33,7 @@ func TestOrphan(t *testing.T) {
 		mods        []func(*v1alpha1.BaoSecret)
 		want        bool
 	}{
-		"Released":       {"The Secret cannot be created again.", true, missing, []func(*v1alpha1.BaoSecret){gone}, true},
+		"Orphaned":       {"The Secret cannot be created again.", true, missing, []func(*v1alpha1.BaoSecret){gone}, true},
 		"NamespaceStays": {"The Secret can be created again.", false, missing, []func(*v1alpha1.BaoSecret){gone}, false},
 		"NotDeleted":     {"The object is not being deleted.", true, missing, nil, false},
 		"OtherError":     {"The next attempt may succeed.", true, errBoom, []func(*v1alpha1.BaoSecret){gone}, false},
@@ -50,7 +50,7 @@ func TestOrphan(t *testing.T) {
 					func(context.Context, *v1alpha1.BaoSecret) (managed.TypedExternalClient[*v1alpha1.BaoSecret], error) {
 						return nil, tc.err
 					}),
-				release: &releaser{
+				orphaner: &orphaner{
 					live: fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(ns).Build(), kind: "BaoSecret", recorder: rec, log: logging.NewNopLogger(),
 				},
 			}
@@ -71,7 +71,7 @@ func TestOrphan(t *testing.T) {
 			if o, err := e.Observe(t.Context(), mg); err != nil || o.ResourceExists {
 				t.Errorf("%s the object keeps its finalizer: %v, %v", tc.reason, o, err)
 			}
-			if len(rec.events) != 1 || rec.events[0].Reason != reasonReleased || rec.events[0].Type != event.TypeWarning {
+			if len(rec.events) != 1 || rec.events[0].Reason != reasonOrphaned || rec.events[0].Type != event.TypeWarning {
 				t.Errorf("%s want a warning, got %v", tc.reason, rec.events)
 			}
 		})
@@ -81,9 +81,9 @@ func TestOrphan(t *testing.T) {
 // TestOutageTracker verifies that the time limit starts with the first failure of a server, for all
 // objects together, and again after the server has answered.
 func TestOutageTracker(t *testing.T) {
-	p := &Patience{}
+	p := &OutageTracker{}
 	for range 2 {
-		if p.Exhausted("one") {
+		if p.GracePeriodExpired("one") {
 			t.Error("the limit was reached after two failures")
 		}
 	}
@@ -91,19 +91,19 @@ func TestOutageTracker(t *testing.T) {
 		now := time.Now()
 		p.outages[server] = outage{first: now.Add(-first), last: now.Add(-last)}
 	}
-	ago("one", patience+time.Second, time.Second)
-	if !p.Exhausted("one") {
+	ago("one", gracePeriod+time.Second, time.Second)
+	if !p.GracePeriodExpired("one") {
 		t.Error("the limit was not reached in time")
 	}
-	if p.Exhausted("two") {
+	if p.GracePeriodExpired("two") {
 		t.Error("the outage of one server counts for another")
 	}
 	p.Reset("one")
-	if p.Exhausted("one") {
+	if p.GracePeriodExpired("one") {
 		t.Error("the limit was not reset by an answer")
 	}
 	ago("one", time.Hour, outageMemory+time.Second)
-	if p.Exhausted("one") {
+	if p.GracePeriodExpired("one") {
 		t.Error("an outage that ended long ago counts")
 	}
 }

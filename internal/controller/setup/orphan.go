@@ -16,63 +16,63 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
-// reasonReleased is the reason of the event for an external resource that was not deleted.
-const reasonReleased event.Reason = "Released"
+// reasonOrphaned is the reason of the event for an external resource that was not deleted.
+const reasonOrphaned event.Reason = "Orphaned"
 
-var released = prometheus.NewCounterVec(prometheus.CounterOpts{
-	Name: "terdut_released_total",
+var orphaned = prometheus.NewCounterVec(prometheus.CounterOpts{
+	Name: "terdut_orphaned_total",
 	Help: "Managed resources that were removed without deleting the external resource, because their provider config or its Secret no longer exists.",
 }, []string{"kind"})
 
-func init() { metrics.Registry.MustRegister(released) }
+func init() { metrics.Registry.MustRegister(orphaned) }
 
-// A releaser removes the finalizer of an object whose external resource can never be deleted.
+// An orphaner removes the finalizer of an object whose external resource can never be deleted.
 //
 // When a namespace is deleted, the Secret of a provider config may be deleted before the objects
-// that need it. It cannot be created again in that namespace, so without a releaser the deletion of
+// that need it. It cannot be created again in that namespace, so without an orphaner the deletion of
 // the namespace would never end.
-type releaser struct {
+type orphaner struct {
 	live     client.Reader
 	kind     string
 	recorder event.Recorder
 	log      logging.Logger
 }
 
-// release reports whether the object can be removed although its connector returned an error, and
+// orphan reports whether the object can be removed although its connector returned an error, and
 // records that.
-func (r *releaser) release(ctx context.Context, mg Object, err error) bool {
+func (r *orphaner) orphan(ctx context.Context, mg Object, err error) bool {
 	if r == nil || !meta.WasDeleted(mg) || !connect.Gone(err, mg) {
 		return false
 	}
 	if terminating, err := owner.NamespaceTerminating(ctx, r.live, mg.GetNamespace()); err != nil || !terminating {
 		return false
 	}
-	Release(mg, r.kind, r.recorder, r.log, err)
+	ReportOrphaned(mg, r.kind, r.recorder, r.log, err)
 	return true
 }
 
-// Release records in the log, in a metric and in an event that an external resource is not deleted.
-func Release(mg Object, kind string, r event.Recorder, l logging.Logger, cause error) {
+// ReportOrphaned records in the log, in a metric and in an event that an external resource is not deleted.
+func ReportOrphaned(mg Object, kind string, r event.Recorder, l logging.Logger, cause error) {
 	const message = "finalizer removed without deleting the external resource: its provider config or the Secret of that no longer exists"
 	l.Info(message, "namespace", mg.GetNamespace(), "name", mg.GetName(), "external-name", meta.GetExternalName(mg), "cause", cause.Error())
-	released.WithLabelValues(kind).Inc()
-	r.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonReleased, Message: message + ": " + cause.Error()})
+	orphaned.WithLabelValues(kind).Inc()
+	r.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonOrphaned, Message: message + ": " + cause.Error()})
 }
 
 const (
-	// patience is how long a server may be unreachable before objects are released without it.
-	patience = 15 * time.Second
+	// gracePeriod is how long a server may be unreachable before objects are orphaned without it.
+	gracePeriod = 15 * time.Second
 	// outageMemory is how long an outage is remembered after the last failure.
 	outageMemory = 5 * time.Minute
 )
 
-// Patience measures for how long servers have been unreachable for objects that are being deleted.
+// OutageTracker measures for how long servers have been unreachable for objects that are being deleted.
 // If the server of an object is deleted too, the object can be removed without a request to the
-// server, but not after the first failure. All kinds share one Patience, so that objects that are
+// server, but not after the first failure. All kinds share one OutageTracker, so that objects that are
 // deleted one after the other do not each wait for the whole time.
-type Patience struct {
-	// Limit replaces the default of 15 seconds in tests.
-	Limit time.Duration
+type OutageTracker struct {
+	// GracePeriod replaces the default of 15 seconds in tests.
+	GracePeriod time.Duration
 
 	mu      sync.Mutex
 	outages map[string]outage
@@ -81,8 +81,8 @@ type Patience struct {
 // outage has the times of the first and of the last failure.
 type outage struct{ first, last time.Time }
 
-// Exhausted records a failure and reports whether the server has been unreachable for long enough.
-func (p *Patience) Exhausted(server string) bool {
+// GracePeriodExpired records a failure and reports whether the server has been unreachable for long enough.
+func (p *OutageTracker) GracePeriodExpired(server string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
@@ -100,15 +100,15 @@ func (p *Patience) Exhausted(server string) bool {
 		p.outages = map[string]outage{}
 	}
 	p.outages[server] = o
-	limit := p.Limit
+	limit := p.GracePeriod
 	if limit == 0 {
-		limit = patience
+		limit = gracePeriod
 	}
 	return now.Sub(o.first) >= limit
 }
 
 // Reset records that a server is reachable.
-func (p *Patience) Reset(server string) {
+func (p *OutageTracker) Reset(server string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.outages, server)
