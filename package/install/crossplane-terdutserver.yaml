@@ -1,4 +1,4 @@
-# The rights that Crossplane needs to compose TerdutServers. Apply this and crossplane.yaml if you
+# The permissions that Crossplane needs to compose TerdutServers. Apply this and crossplane.yaml if you
 # use TerdutServers.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -25,7 +25,7 @@ rules:
   resources: [clusters]
   verbs: [get, list, watch]
 ---
-# Crossplane creates the HTTPRoute of a TerdutServer with its own rights. So users can only choose
+# Crossplane creates the HTTPRoute of a TerdutServer with its own permissions. So users can only choose
 # host names that an administrator lists in the annotation terdut.ryuvia.com/hostnames of the
 # namespace, separated by commas.
 apiVersion: admissionregistration.k8s.io/v1

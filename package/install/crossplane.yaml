@@ -1,4 +1,4 @@
-# The rights that Crossplane needs to compose Tenants and SecretContracts. Packages cannot contain
+# The permissions that Crossplane needs to compose Tenants and SecretContracts. Packages cannot contain
 # roles, so apply this once. TerdutServers also need crossplane-terdutserver.yaml.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

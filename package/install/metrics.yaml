@@ -1,4 +1,4 @@
-# Rights for authenticated metrics. Apply this and provider.yaml if the provider runs with
+# Permissions for authenticated metrics. Apply this and provider.yaml if the provider runs with
 # --metrics-secure.
 #
 # The provider needs TokenReviews and SubjectAccessReviews to check the clients that read /metrics.

@@ -1,4 +1,4 @@
-# Rights for the provider's token to create a policy and a role for each Tenant, in the Kubernetes auth method
+# Capabilities for the provider's token to create a policy and a role for each Tenant, in the Kubernetes auth method
 # that is mounted at kubernetes. The token also needs openbao-policy.hcl.
 #
 # Anyone who can write policies and roles can grant themselves full access to OpenBao. So do not let application

@@ -1,4 +1,4 @@
-# Rights for the token of an OpenBao provider config, for Tenants and SecretContracts. The KV version 2 engine is
+# Capabilities for the token of an OpenBao provider config, for Tenants and SecretContracts. The KV version 2 engine is
 # mounted at kv. For BaoSecrets with other paths, add the same rules for these paths.
 path "kv/data/tenants/*" {
   capabilities = ["create", "read", "update"]

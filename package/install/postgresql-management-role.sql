@@ -46,4 +46,4 @@ GRANT pg_signal_backend TO terdut_admin;
 --
 -- Extensions that are not trusted (SELECT name FROM pg_available_extension_versions WHERE superuser
 -- AND NOT trusted) must be installed by an administrator. The provider installs extensions only
--- with the rights of the database's owner.
+-- with the privileges of the database's owner.

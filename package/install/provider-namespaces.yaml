@@ -1,4 +1,4 @@
-# The narrow profile: the provider has rights only in some namespaces, in its own namespace, and on
+# The narrow profile: the provider has permissions only in some namespaces, in its own namespace, and on
 # cluster-scoped objects. Apply this after provider.yaml. Then apply provider-namespace.yaml in each
 # of the namespaces, as docs/security.md describes.
 #
@@ -24,7 +24,7 @@ spec:
       s.kind == 'ServiceAccount' && s.name == 'provider-terdut' && has(s.namespace) && s.namespace == 'crossplane-system' ||
       s.kind == 'User' && s.name == 'system:serviceaccount:crossplane-system:provider-terdut' ||
       s.kind == 'Group' && s.name == 'system:serviceaccounts:crossplane-system')
-    message: the provider has the narrow profile, and no rights in the whole cluster but those of provider-terdut:cluster
+    message: the provider has the narrow profile, and no permissions in the whole cluster but those of provider-terdut:cluster
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

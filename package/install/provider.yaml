@@ -1,7 +1,7 @@
-# The ServiceAccount of the provider and its rights. Packages cannot contain roles, so apply this
+# The ServiceAccount of the provider and its permissions. Packages cannot contain roles, so apply this
 # once, before you install them.
 #
-# Crossplane's RBAC manager grants every provider more rights than these.
+# Crossplane's RBAC manager grants every provider more permissions than these.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -57,7 +57,7 @@ spec:
 # refused.
 #
 # Crossplane's RBAC manager grants every provider all Secrets, ConfigMaps and Leases of the cluster.
-# Some of these grant rights themselves: token Secrets of ServiceAccounts, bootstrap tokens, the
+# Some of these grant permissions themselves: token Secrets of ServiceAccounts, bootstrap tokens, the
 # ConfigMap aws-auth. Without this policy, a stolen token of the provider could become a cluster
 # administrator.
 apiVersion: admissionregistration.k8s.io/v1
@@ -257,7 +257,7 @@ spec:
   validationActions: [Deny]
 ---
 # Crossplane lists in spec.crossplane.resourceRefs what a composite is composed of. It adopts a
-# listed object that has no controller, and applies it with its own rights. So a user who could add
+# listed object that has no controller, and applies it with its own permissions. So a user who could add
 # to the list could have Crossplane use a ClusterProviderConfig for an object of their own, with the
 # record or database of another team. Adding to the list needs the right to update
 # ClusterProviderConfigs, which Crossplane has.
