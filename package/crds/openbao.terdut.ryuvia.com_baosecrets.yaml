@@ -373,9 +373,25 @@ spec:
                     description: Path of the secret below the mount.
                     type: string
                   recordedOwner:
-                    description: RecordedOwner is the owner as namespace/name (UID).
-                      It says if the owner is in another cluster.
-                    type: string
+                    description: RecordedOwner is the owning object.
+                    properties:
+                      name:
+                        description: Name of the owning object.
+                        type: string
+                      namespace:
+                        description: Namespace of the owning object.
+                        type: string
+                      otherCluster:
+                        description: OtherCluster is true if the object is in another cluster.
+                        type: boolean
+                      uid:
+                        description: UID of the owning object.
+                        type: string
+                    required:
+                    - name
+                    - namespace
+                    - uid
+                    type: object
                   rotatedTime:
                     description: RotatedTime is when the values were last generated
                       again.

@@ -541,9 +541,25 @@ spec:
                       server that records the owner of each database.
                     properties:
                       recordedOwner:
-                        description: RecordedOwner is the owner as namespace/name
-                          (UID). It says if the owner is in another cluster.
-                        type: string
+                        description: RecordedOwner is the owning object.
+                        properties:
+                          name:
+                            description: Name of the owning object.
+                            type: string
+                          namespace:
+                            description: Namespace of the owning object.
+                            type: string
+                          otherCluster:
+                            description: OtherCluster is true if the object is in another cluster.
+                            type: boolean
+                          uid:
+                            description: UID of the owning object.
+                            type: string
+                        required:
+                        - name
+                        - namespace
+                        - uid
+                        type: object
                       retained:
                         description: Retained is true when the recorded owner was
                           deleted with deletionPolicy Retain.

@@ -63,6 +63,19 @@ type SecretReference struct {
 	Namespace string `json:"namespace"`
 }
 
+// A RecordedOwner is the object that an external resource belongs to, according to its server.
+type RecordedOwner struct {
+	// Namespace of the owning object.
+	Namespace string `json:"namespace"`
+	// Name of the owning object.
+	Name string `json:"name"`
+	// UID of the owning object.
+	UID string `json:"uid"`
+	// OtherCluster is true if the object is in another cluster.
+	// +optional
+	OtherCluster bool `json:"otherCluster,omitempty"`
+}
+
 // AdoptionFromUnregistered is the value of From for an external resource without a recorded owner.
 const AdoptionFromUnregistered = "Unregistered"
 

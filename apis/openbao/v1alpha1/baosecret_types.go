@@ -159,9 +159,9 @@ type BaoSecretObservation struct {
 	// +optional
 	// +listType=set
 	Keys []string `json:"keys,omitempty"`
-	// RecordedOwner is the owner as namespace/name (UID). It says if the owner is in another cluster.
+	// RecordedOwner is the owning object.
 	// +optional
-	RecordedOwner string `json:"recordedOwner,omitempty"`
+	RecordedOwner commonv1alpha1.RecordedOwner `json:"recordedOwner,omitempty,omitzero"`
 	// DeletionPolicy that applies if this object is deleted now.
 	// +optional
 	DeletionPolicy commonv1alpha1.DeletionPolicy `json:"deletionPolicy,omitempty"`

@@ -200,9 +200,9 @@ type ExtensionObservation struct {
 // A RegistryObservation is the entry for the database in the ownership registry, a table on the
 // server that records the owner of each database.
 type RegistryObservation struct {
-	// RecordedOwner is the owner as namespace/name (UID). It says if the owner is in another cluster.
+	// RecordedOwner is the owning object.
 	// +optional
-	RecordedOwner string `json:"recordedOwner,omitempty"`
+	RecordedOwner commonv1alpha1.RecordedOwner `json:"recordedOwner,omitempty,omitzero"`
 	// Retained is true when the recorded owner was deleted with deletionPolicy Retain.
 	// +optional
 	Retained bool `json:"retained,omitempty"`

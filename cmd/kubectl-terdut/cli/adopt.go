@@ -14,11 +14,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
@@ -181,15 +183,13 @@ func consents(ctx context.Context, kube client.Reader, o *object, from string) (
 		if err != nil {
 			return nil, err
 		}
-		owner := cmp.Or(part.text("status", "atProvider", "registry", "recordedOwner"), part.text("status", "atProvider", "recordedOwner"))
-		// The format is NAMESPACE/NAME (UID). An owner in another cluster has a suffix.
-		name, uid, ok := strings.Cut(owner, " (")
-		uid, here := strings.CutSuffix(uid, ")")
-		if ok && !here {
-			return nil, fmt.Errorf("cannot hand over %s: it belongs to %s, where it can be in use. If you have moved the objects of that cluster to this one, see %s",
-				n, owner, reasons.Page("restore.md#restored-servers"))
+		owner := recordedOwner(part)
+		name, uid := owner.Namespace+"/"+owner.Name, owner.UID
+		if owner.OtherCluster {
+			return nil, fmt.Errorf("cannot hand over %s: it belongs to %s in another cluster, where it can be in use. If you have moved the objects of that cluster to this one, see %s",
+				n, name, reasons.Page("restore.md#restored-servers"))
 		}
-		if !ok {
+		if uid == "" {
 			return nil, fmt.Errorf("cannot hand over %s, because no deleted owner is recorded for it. %s reports: %s", n, part.title(), part.condition(typeReady).Message)
 		}
 		if err := ownerDeleted(ctx, kube, part, name, types.UID(uid)); err != nil {
@@ -337,4 +337,14 @@ func (c *command) printConsents(all []consent) error {
 		_, _ = fmt.Fprint(c.Out, string(b))
 	}
 	return nil
+}
+
+// recordedOwner returns the owner in the status of a PGDatabase or BaoSecret.
+func recordedOwner(o *object) (owner commonv1alpha1.RecordedOwner) {
+	m, ok, _ := unstructured.NestedMap(o.Object, "status", "atProvider", "recordedOwner")
+	if !ok {
+		m, _, _ = unstructured.NestedMap(o.Object, "status", "atProvider", "registry", "recordedOwner")
+	}
+	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(m, &owner) // The API server has validated it.
+	return owner
 }

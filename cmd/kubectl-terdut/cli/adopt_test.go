@@ -12,11 +12,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
+func ownedBy(namespace, name string, otherCluster bool) map[string]any {
+	return map[string]any{"namespace": namespace, "name": name, "uid": "0f7d", "otherCluster": otherCluster}
+}
+
 // conflicted returns a Tenant whose database or record belongs to a deleted Tenant.
 func conflicted(kind string) []fixture {
-	database := managed(pgGroup, "PGDatabase", "False Conflict taken", set("shop/orders (0f7d)", "status", "atProvider", "registry", "recordedOwner"),
+	database := managed(pgGroup, "PGDatabase", "False Conflict taken", set(ownedBy("shop", "orders", false), "status", "atProvider", "registry", "recordedOwner"),
 		set("shop_orders", "metadata", "annotations", "crossplane.io/external-name"), set("new", "metadata", "uid"))
-	record := managed(baoGroup, "BaoSecret", "False Conflict taken", set("shop/orders (0f7d)", "status", "atProvider", "recordedOwner"),
+	record := managed(baoGroup, "BaoSecret", "False Conflict taken", set(ownedBy("shop", "orders", false), "status", "atProvider", "recordedOwner"),
 		set("kv", "status", "atProvider", "mount"), set("tenants/shop/orders", "status", "atProvider", "path"), set("new", "metadata", "uid"))
 	part := database
 	if kind == "BaoSecret" {
@@ -122,7 +126,7 @@ func TestAdoptDryRun(t *testing.T) {
 	objects[0].mods = append(objects[0].mods, set("default", "spec", "baoRef", "name"), set([]any{map[string]any{"name": "reader"}, map[string]any{"name": "writer"}}, "spec", "logins"))
 	objects[3].mods = append(objects[3].mods, set("kv", "spec", "mount"))
 	renamed := slices.Clone(objects)
-	renamed[1].mods = append(slices.Clone(renamed[1].mods), set("shop/old-orders (0f7d)", "status", "atProvider", "registry", "recordedOwner"))
+	renamed[1].mods = append(slices.Clone(renamed[1].mods), set(ownedBy("shop", "old-orders", false), "status", "atProvider", "registry", "recordedOwner"))
 	const database = `apiVersion: postgresql.terdut.ryuvia.com/v1alpha1
 kind: ClusterProviderConfig
 metadata:
@@ -187,11 +191,11 @@ func TestAdoptRefused(t *testing.T) {
 	holder := managed(pgGroup, "PGDatabase", "True Available", set("shop_orders", "metadata", "annotations", "crossplane.io/external-name"), set("old", "metadata", "uid"))
 	holder.name = "of-another-composite"
 	unknown := conflicted("PGDatabase")
-	unknown[1].mods = append(unknown[1].mods, set("", "status", "atProvider", "registry", "recordedOwner"))
+	unknown[1].mods = append(unknown[1].mods, set(nil, "status", "atProvider", "registry", "recordedOwner"))
 	another := conflicted("PGDatabase")
-	another[1].mods = append(another[1].mods, set("payments/ledger (0f7d)", "status", "atProvider", "registry", "recordedOwner"))
+	another[1].mods = append(another[1].mods, set(ownedBy("payments", "ledger", false), "status", "atProvider", "registry", "recordedOwner"))
 	elsewhere := conflicted("PGDatabase")
-	elsewhere[1].mods = append(elsewhere[1].mods, set("shop/orders (0f7d) in another cluster", "status", "atProvider", "registry", "recordedOwner"))
+	elsewhere[1].mods = append(elsewhere[1].mods, set(ownedBy("shop", "orders", true), "status", "atProvider", "registry", "recordedOwner"))
 	for name, tc := range map[string]struct {
 		objects []fixture
 		code    int
@@ -200,7 +204,7 @@ func TestAdoptRefused(t *testing.T) {
 		"OfAnotherObject":       {another, exitError, "has the data of payments/ledger, which is another object"},
 		"OwnerExists":           {append(conflicted("PGDatabase"), owner), exitError, "its owner SecretContract shop/orders still exists"},
 		"HeldByAnotherResource": {append(conflicted("PGDatabase"), holder), exitError, "PGDatabase shop/of-another-composite still manages it"},
-		"InAnotherCluster":      {elsewhere, exitError, "it belongs to shop/orders (0f7d) in another cluster"},
+		"InAnotherCluster":      {elsewhere, exitError, "it belongs to shop/orders in another cluster"},
 		"NoOwner":               {unknown, exitError, "no deleted owner is recorded for it"},
 		"NoConflict":            {[]fixture{tenant("DatabaseReady False DataLost gone")}, exitError, "has no conflict with retained data"},
 		"StaysConflict":         {conflicted("PGDatabase"), exitProblem, "Next: "},

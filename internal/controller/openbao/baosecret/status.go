@@ -12,6 +12,7 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
@@ -33,9 +34,9 @@ func (e *external) reportStatus(mg *v1alpha1.BaoSecret, r record) {
 		},
 	}
 	if m := r.metadata; m != nil {
-		o.RecordedOwner = recordedOwner(m)
-		if o.RecordedOwner != "" && m.CustomMetadata[tagControlPlane] != e.controlPlane {
-			o.RecordedOwner += " in another cluster"
+		if t := m.CustomMetadata; t[tagManagedBy] == managedBy {
+			namespace, name, _ := strings.Cut(t[tagOwner], "/")
+			o.RecordedOwner = commonv1alpha1.RecordedOwner{Namespace: namespace, Name: name, UID: t[tagOwnerUID], OtherCluster: t[tagControlPlane] != e.controlPlane}
 		}
 		if holds(mg, m) || setup.OnlyObserves(mg) {
 			reportRecord(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, r)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/ptr"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
@@ -62,10 +63,11 @@ func TestStatusAccess(t *testing.T) {
 func TestStatusOwner(t *testing.T) {
 	_, c := newKV(t)
 	e, s := newExternal(t, c), newBaoSecret()
-	for controlPlane, want := range map[string]string{self.controlPlane: "shop/orders (other)", "there": "shop/orders (other) in another cluster"} {
+	for controlPlane, other := range map[string]bool{self.controlPlane: false, "there": true} {
+		want := commonv1alpha1.RecordedOwner{Namespace: "shop", Name: "orders", UID: "other", OtherCluster: other}
 		e.reportStatus(s, record{metadata: &openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other", tagControlPlane: controlPlane})}})
 		if got := s.Status.AtProvider.RecordedOwner; got != want {
-			t.Errorf("control plane %q: got %q, want %q", controlPlane, got, want)
+			t.Errorf("control plane %q: got %v, want %v", controlPlane, got, want)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package pgdatabase
 
 import (
 	"cmp"
-	"fmt"
 	"strconv"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -12,6 +11,7 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
@@ -45,9 +45,8 @@ func (e *external) reportServer(mg *v1alpha1.PGDatabase, f *postgresql.Facts) {
 	}
 	o.Registry = v1alpha1.RegistryObservation{}
 	if r := f.DatabaseRecord; r != nil {
-		o.Registry.RecordedOwner = fmt.Sprintf("%s/%s (%s)", r.Owner.Namespace, r.Owner.Name, r.Owner.UID)
-		if r.Owner.ControlPlane != e.controlPlane {
-			o.Registry.RecordedOwner += " in another cluster"
+		o.Registry.RecordedOwner = commonv1alpha1.RecordedOwner{
+			Namespace: r.Owner.Namespace, Name: r.Owner.Name, UID: r.Owner.UID, OtherCluster: r.Owner.ControlPlane != e.controlPlane,
 		}
 		o.Registry.Retained = r.State == postgresql.StateRetained
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
@@ -23,7 +24,8 @@ func TestReportFacts(t *testing.T) {
 	})})
 	want := v1alpha1.PGDatabaseObservation{
 		DatabaseOID: 20, Owner: "shop", Encoding: "UTF8", Locale: "C", ServerVersion: "17.2", ServerIdentity: "system",
-		Registry: v1alpha1.RegistryObservation{RecordedOwner: "shop/orders (uid)", Retained: true}, Consumer: consumer, DeletionPolicy: "Delete",
+		Registry: v1alpha1.RegistryObservation{RecordedOwner: commonv1alpha1.RecordedOwner{Namespace: "shop", Name: "orders", UID: "uid"}, Retained: true},
+		Consumer: consumer, DeletionPolicy: "Delete",
 	}
 	if diff := cmp.Diff(want, mg.Status.AtProvider); diff != "" {
 		t.Errorf("status of a database: -want, +got:\n%s", diff)
@@ -36,8 +38,8 @@ func TestReportFacts(t *testing.T) {
 
 	// Clusters can share a server, and have objects with the same name.
 	e.reportFacts(mg, &facts{consumer: consumer, server: newServerFacts(func(f *postgresql.Facts) { f.DatabaseRecord.Owner.ControlPlane = "there" })})
-	if got := mg.Status.AtProvider.Registry.RecordedOwner; got != "shop/orders (uid) in another cluster" {
-		t.Errorf("owner in another cluster: got %q", got)
+	if got := mg.Status.AtProvider.Registry.RecordedOwner; !got.OtherCluster {
+		t.Errorf("owner in another cluster: got %v", got)
 	}
 
 	details := map[string]string{}
