@@ -15,7 +15,7 @@ subjects:
   name: provider-terdut
   namespace: crossplane-system
 ---
-# The right to read metrics. Bind this role to the ServiceAccount of Prometheus. It allows /metrics
+# Permission to read metrics. Bind this role to the ServiceAccount of Prometheus. It allows /metrics
 # of the API server and of every component that checks its clients in this way.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -159,7 +159,7 @@ spec:
       oldObject != null && oldObject.metadata.?annotations[?k].orValue('') == object.metadata.annotations[k])
     message: the provider may set only its own labels and annotations on Secrets
   # It restarts workloads that approve a contract, and adds the variables that they approve, if
-  # provider-restarts.yaml gives it the right to do so. It changes nothing else.
+  # provider-restarts.yaml gives it permission to do so. It changes nothing else.
   - expression: >-
       !variables.isWorkload ||
       object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?annotations == oldObject.metadata.?annotations &&
@@ -188,7 +188,7 @@ spec:
   validationActions: [Deny]
 ---
 # A managed resource that refers to a ClusterProviderConfig acts with the administrator's
-# credentials. Creating or changing one needs the right to update that ClusterProviderConfig.
+# credentials. Creating or changing one needs permission to update that ClusterProviderConfig.
 # Crossplane and the provider have it; roles that are bound in a namespace cannot give it.
 #
 # Changes of finalizers and owner references are always allowed, and so are deletions: Kubernetes
@@ -259,7 +259,7 @@ spec:
 # Crossplane lists in spec.crossplane.resourceRefs what a composite is composed of. It adopts a
 # listed object that has no controller, and applies it with its own permissions. So a user who could add
 # to the list could have Crossplane use a ClusterProviderConfig for an object of their own, with the
-# record or database of another team. Adding to the list needs the right to update
+# record or database of another team. Adding to the list needs permission to update
 # ClusterProviderConfigs, which Crossplane has.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -318,7 +318,7 @@ rules:
   verbs: [get]
 # Secrets with credentials and connection details can be in any namespace. The provider reads a
 # Secret when it needs it, and never caches its data. It watches only the metadata, but RBAC has no
-# separate right for this. It creates and patches Secrets with connection details. It deletes none:
+# separate permission for this. It creates and patches Secrets with connection details. It deletes none:
 # they have their managed resource as owner.
 - apiGroups: [""]
   resources: [secrets]

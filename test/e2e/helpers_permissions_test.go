@@ -17,26 +17,26 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// everywhere is the scope of cluster-wide rights in docs/security.md.
+// everywhere is the scope of cluster-wide permissions in docs/security.md.
 const everywhere = "everywhere"
 
-// A right is one permission. In rows of a table, * matches everything.
-type right struct{ where, group, resource, name, verb string }
+// A permission is one permission. In rows of a table, * matches everything.
+type permission struct{ where, group, resource, name, verb string }
 
-func (r right) String() string {
+func (r permission) String() string {
 	return fmt.Sprintf("%s %s of %s, group %q, %s", r.verb, r.resource, r.name, r.group, r.where)
 }
 
-// covers reports whether a row of a table includes a bound right.
-func (r right) covers(bound right) bool {
+// covers reports whether a row of a table includes a bound permission.
+func (r permission) covers(bound permission) bool {
 	within := func(table, bound string) bool { return table == bound || table == "*" }
 	return r.where == bound.where && r.group == bound.group && r.name == bound.name && within(r.verb, bound.verb) &&
 		(within(r.resource, bound.resource) || r.resource == "*/finalizers" && strings.HasSuffix(bound.resource, "/finalizers"))
 }
 
-// bound returns the rights of a subject from all bindings, including those of its groups. Default
+// bound returns the permissions of a subject from all bindings, including those of its groups. Default
 // bindings of Kubernetes and the excepted roles do not count.
-func bound(t *testing.T, who rbacv1.Subject, except ...string) []right {
+func bound(t *testing.T, who rbacv1.Subject, except ...string) []permission {
 	t.Helper()
 	ours := func(subjects []rbacv1.Subject, own string, role *rbacv1.ClusterRole) bool {
 		for _, s := range subjects {
@@ -49,7 +49,7 @@ func bound(t *testing.T, who rbacv1.Subject, except ...string) []right {
 		}
 		return false
 	}
-	out := []right{}
+	out := []permission{}
 	cluster, namespaced := &rbacv1.ClusterRoleBindingList{}, &rbacv1.RoleBindingList{}
 	for _, l := range []client.ObjectList{cluster, namespaced} {
 		if err := p.Client.List(t.Context(), l); err != nil {
@@ -58,12 +58,12 @@ func bound(t *testing.T, who rbacv1.Subject, except ...string) []right {
 	}
 	for _, b := range cluster.Items {
 		if role := roleOf(t, b.RoleRef, ""); ours(b.Subjects, "", role) {
-			out = append(out, rightsOf(everywhere, role.Rules)...)
+			out = append(out, permissionsOf(everywhere, role.Rules)...)
 		}
 	}
 	for _, b := range namespaced.Items {
 		if role := roleOf(t, b.RoleRef, b.Namespace); ours(b.Subjects, b.Namespace, role) {
-			out = append(out, rightsOf(b.Namespace, role.Rules)...)
+			out = append(out, permissionsOf(b.Namespace, role.Rules)...)
 		}
 	}
 	return out
@@ -103,9 +103,9 @@ func roleOf(t *testing.T, ref rbacv1.RoleRef, ns string) *rbacv1.ClusterRole {
 	return out
 }
 
-// rightsOf returns the rights of rules.
-func rightsOf(where string, rules []rbacv1.PolicyRule) []right {
-	out := []right{}
+// permissionsOf returns the permissions of rules.
+func permissionsOf(where string, rules []rbacv1.PolicyRule) []permission {
+	out := []permission{}
 	for _, r := range rules {
 		names := r.ResourceNames
 		if len(names) == 0 {
@@ -113,12 +113,12 @@ func rightsOf(where string, rules []rbacv1.PolicyRule) []right {
 		}
 		for _, verb := range r.Verbs {
 			for _, url := range r.NonResourceURLs {
-				out = append(out, right{where: where, resource: url, verb: verb})
+				out = append(out, permission{where: where, resource: url, verb: verb})
 			}
 			for _, group := range r.APIGroups {
 				for _, resource := range r.Resources {
 					for _, name := range names {
-						out = append(out, right{where, group, resource, name, verb})
+						out = append(out, permission{where, group, resource, name, verb})
 					}
 				}
 			}
@@ -127,17 +127,17 @@ func rightsOf(where string, rules []rbacv1.PolicyRule) []right {
 	return out
 }
 
-// aggregated returns the rights of the roles that are aggregated to Crossplane's role.
-func aggregated(t *testing.T) []right {
+// aggregated returns the permissions of the roles that are aggregated to Crossplane's role.
+func aggregated(t *testing.T) []permission {
 	t.Helper()
 	l := &rbacv1.ClusterRoleList{}
 	if err := p.Client.List(t.Context(), l, client.MatchingLabels{"rbac.crossplane.io/aggregate-to-crossplane": "true"}); err != nil {
 		t.Fatal(err)
 	}
-	out := []right{}
+	out := []permission{}
 	for _, r := range l.Items {
 		if r.Name != "crossplane:system:aggregate-to-crossplane" {
-			out = append(out, rightsOf(everywhere, r.Rules)...)
+			out = append(out, permissionsOf(everywhere, r.Rules)...)
 		}
 	}
 	return out
@@ -146,8 +146,8 @@ func aggregated(t *testing.T) []right {
 // quoted matches a value in a table.
 var quoted = regexp.MustCompile("`([^`]+)`")
 
-// documentedRights returns the rights in a section of docs/security.md.
-func documentedRights(t *testing.T, section string) []right {
+// documentedPermissions returns the permissions in a section of docs/security.md.
+func documentedPermissions(t *testing.T, section string) []permission {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join("..", "..", "docs", "security.md"))
 	if err != nil {
@@ -158,7 +158,7 @@ func documentedRights(t *testing.T, section string) []right {
 		t.Fatalf("docs/security.md has no section %q", section)
 	}
 	text, _, _ = strings.Cut(text, "\n#")
-	out := []right{}
+	out := []permission{}
 	for l := range strings.Lines(text) {
 		cells := strings.Split(strings.Trim(strings.TrimSpace(l), "|"), " | ")
 		if !strings.HasPrefix(l, "| ") || len(cells) != 5 || strings.TrimSpace(cells[0]) == "where" || strings.HasPrefix(l, "| ---") {
@@ -176,31 +176,31 @@ func documentedRights(t *testing.T, section string) []right {
 					if g == "core" {
 						g = ""
 					}
-					out = append(out, right{where, g, resource[1], strings.Trim(name, "` "), verb[1]})
+					out = append(out, permission{where, g, resource[1], strings.Trim(name, "` "), verb[1]})
 				}
 			}
 		}
 	}
 	if len(out) == 0 {
-		t.Fatalf("section %q has no table of rights", section)
+		t.Fatalf("section %q has no table of permissions", section)
 	}
 	return out
 }
 
-// sameRights waits until the bound rights are those of a table. After the start of a control plane,
+// samePermissions waits until the bound permissions are those of a table. After the start of a control plane,
 // Kubernetes and Crossplane still complete their roles.
-func sameRights(t *testing.T, who string, table []right, bound func() []right) {
+func samePermissions(t *testing.T, who string, table []permission, bound func() []permission) {
 	t.Helper()
-	eventually(t, "the documented rights of "+who, func(context.Context) error {
+	eventually(t, "the documented permissions of "+who, func(context.Context) error {
 		var errs []error
-		rights := bound()
-		for _, b := range rights {
-			if !slices.ContainsFunc(table, func(r right) bool { return r.covers(b) }) {
+		permissions := bound()
+		for _, b := range permissions {
+			if !slices.ContainsFunc(table, func(r permission) bool { return r.covers(b) }) {
 				errs = append(errs, fmt.Errorf("not documented: %s", b))
 			}
 		}
 		for _, r := range table {
-			if !slices.ContainsFunc(rights, r.covers) {
+			if !slices.ContainsFunc(permissions, r.covers) {
 				errs = append(errs, fmt.Errorf("missing: %s", r))
 			}
 		}

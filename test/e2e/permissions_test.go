@@ -19,18 +19,18 @@ import (
 // runs at the same time.
 func TestPermissions(t *testing.T) {
 	provider := rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: local.SystemNamespace, Name: "provider-terdut"}
-	ofProvider := func() []right { return bound(t, provider) }
-	sameRights(t, "the provider", documentedRights(t, "The provider"), ofProvider)
+	ofProvider := func() []permission { return bound(t, provider) }
+	samePermissions(t, "the provider", documentedPermissions(t, "The provider"), ofProvider)
 
 	t.Run("RBACManager", func(t *testing.T) {
 		standIn(t, provider)
-		sameRights(t, "the provider of a cluster", append(documentedRights(t, "The provider"), documentedRights(t, "What Crossplane's RBAC manager adds for the provider")...), ofProvider)
+		samePermissions(t, "the provider of a cluster", append(documentedPermissions(t, "The provider"), documentedPermissions(t, "What Crossplane's RBAC manager adds for the provider")...), ofProvider)
 	})
 
-	sameRights(t, "Crossplane", documentedRights(t, "Crossplane"), func() []right { return aggregated(t) })
+	samePermissions(t, "Crossplane", documentedPermissions(t, "Crossplane"), func() []permission { return aggregated(t) })
 	crossplane := rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: local.SystemNamespace, Name: "crossplane"}
 	if more := bound(t, crossplane, "crossplane"); len(more) > 0 {
-		t.Errorf("Crossplane has rights besides its own role: %v", more)
+		t.Errorf("Crossplane has permissions besides its own role: %v", more)
 	}
 
 	ns := namespace(t)
