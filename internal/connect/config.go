@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -52,7 +54,8 @@ func ConfigRef(o client.Object) (kind string, name types.NamespacedName, ok bool
 		return "", name, false
 	}
 	if t, ok := mg.(*oncallv1alpha1.Team); ok && t.Spec.ForProvider.ServerRef != nil {
-		return KindProviderConfig, serverRef(t), true
+		ref := t.Spec.ForProvider.ServerRef
+		return KindProviderConfig, types.NamespacedName{Namespace: ptr.Deref(ref.Namespace, t.Namespace), Name: ref.Name}, true
 	}
 	ref := mg.GetProviderConfigReference()
 	if ref == nil {
@@ -77,61 +80,59 @@ func ConfigKeyOf(o client.Object) []string {
 // IndexConfig is the index of managed resources by provider config.
 const IndexConfig = "spec.providerConfigRef"
 
-// configOf reads the provider config of a managed resource into one of the two objects.
-func configOf(ctx context.Context, kube client.Reader, mg resource.ModernManaged, namespaced, cluster client.Object) (client.Object, error) {
-	ref := mg.GetProviderConfigReference()
-	if ref == nil {
-		return nil, WithReason(fmt.Errorf("spec.providerConfigRef is not set"), ReasonConfigNotReady)
+// getConfig reads the provider config of a managed resource into the object of its kind, and returns
+// that object. If the reference does not resolve, the error has the reason notFound.
+func getConfig(
+	ctx context.Context, kube client.Reader, mg resource.ModernManaged, namespaced, cluster resource.ProviderConfig, notFound xpv2.ConditionReason,
+) (resource.ProviderConfig, error) {
+	kind, name, ok := ConfigRef(mg)
+	if !ok {
+		return nil, WithReason(errors.New("spec.providerConfigRef is not set"), notFound)
 	}
-	key := types.NamespacedName{Name: ref.Name}
-	o := cluster
-	switch ref.Kind {
-	case KindClusterProviderConfig:
-	case KindProviderConfig:
-		key.Namespace = mg.GetNamespace()
-		o = namespaced
-	default:
-		err := fmt.Errorf("spec.providerConfigRef.kind %q is neither %s nor %s", ref.Kind, KindProviderConfig, KindClusterProviderConfig)
-		return nil, WithReason(err, ReasonConfigNotReady)
+	pc, ok := map[string]resource.ProviderConfig{KindProviderConfig: namespaced, KindClusterProviderConfig: cluster}[kind]
+	if !ok {
+		return nil, WithReason(fmt.Errorf("spec.providerConfigRef.kind %q is neither %s nor %s", kind, KindProviderConfig, KindClusterProviderConfig), notFound)
 	}
-	if err := kube.Get(ctx, key, o); err != nil {
+	if err := kube.Get(ctx, name, pc); err != nil {
 		if kerrors.IsNotFound(err) {
-			return nil, WithReason(&missingConfigError{kind: ref.Kind, name: ref.Name}, ReasonConfigNotReady)
+			return nil, WithReason(&missingServerError{kind: kind, name: name}, notFound)
 		}
-		return nil, fmt.Errorf("cannot get %s %q: %w", ref.Kind, ref.Name, err)
+		return nil, fmt.Errorf("cannot get %s %q: %w", kind, name.Name, err)
 	}
-	return o, checkDeleted(o, ref.Kind, mg)
-}
-
-// checkDeleted returns an error if the provider config was being deleted before the managed
-// resource was created. Older managed resources can use it until they are deleted.
-func checkDeleted(config client.Object, kind string, mg client.Object) error {
-	if at := config.GetDeletionTimestamp(); at == nil || meta.WasDeleted(mg) || !mg.GetCreationTimestamp().After(at.Time) {
-		return nil
+	// A provider config that is being deleted keeps its users, but accepts no new ones.
+	if at := pc.GetDeletionTimestamp(); at != nil && !meta.WasDeleted(mg) && mg.GetCreationTimestamp().After(at.Time) {
+		return pc, WithReason(fmt.Errorf("%s %q is being deleted: refer to another provider config", kind, name.Name), ReasonConfigNotReady)
 	}
-	return WithReason(fmt.Errorf("%s %q is being deleted: refer to another provider config", kind, config.GetName()), ReasonConfigNotReady)
+	return pc, nil
 }
 
-// A missingConfigError is the error for a provider config that does not exist.
-type missingConfigError struct{ kind, name string }
-
-func (e *missingConfigError) Error() string {
-	return fmt.Sprintf("%s %q does not exist", e.kind, e.name)
+// A missingServerError is the error for a provider config or Bootstrap that does not exist.
+type missingServerError struct {
+	kind string
+	name types.NamespacedName
 }
 
-// Gone reports whether a connection failed because its ProviderConfig, or a Secret in the same
-// namespace, no longer exists. It returns false if only a key is missing, or if the API server did
-// not respond.
-func Gone(err error, mg resource.ModernManaged) bool {
-	ref := mg.GetProviderConfigReference()
-	if ref == nil || ref.Kind != KindProviderConfig {
+func (e *missingServerError) Error() string {
+	return fmt.Sprintf("%s %q does not exist", e.kind, path.Join(e.name.Namespace, e.name.Name))
+}
+
+// IsMissingServer reports whether a provider config or its Bootstrap does not exist.
+func IsMissingServer(err error) bool {
+	return errors.As(err, new(*missingServerError))
+}
+
+// IsLocalConfigMissing reports whether a connection failed because the ProviderConfig or a Secret in
+// the managed resource's own namespace does not exist. It returns false if only a key is missing, or
+// if the API server did not respond.
+func IsLocalConfigMissing(err error, mg resource.ModernManaged) bool {
+	if ref := mg.GetProviderConfigReference(); ref == nil || ref.Kind != KindProviderConfig {
 		return false
 	}
-	if e := (*missingConfigError)(nil); errors.As(err, &e) {
-		return true
+	if e, ok := errors.AsType[*missingServerError](err); ok {
+		return e.kind == KindProviderConfig && e.name.Namespace == mg.GetNamespace()
 	}
-	e := (*MissingSecretError)(nil)
-	return errors.As(err, &e) && e.Key == "" && e.Secret.Namespace == mg.GetNamespace()
+	e, ok := errors.AsType[*MissingSecretError](err)
+	return ok && e.Key == "" && e.Secret.Namespace == mg.GetNamespace()
 }
 
 // configError adds the reason ConfigNotReady if a user must fix the provider config or its Secrets.
@@ -143,15 +144,12 @@ func configError(err error) error {
 	return err
 }
 
-// A usageTracker creates ProviderConfigUsages. They are for information only, so errors are
-// ignored: in a namespace that is being deleted, no object can be created.
-type usageTracker struct{ tracker resource.ModernTracker }
-
-func (t usageTracker) track(ctx context.Context, mg resource.ModernManaged) {
-	if t.tracker == nil || meta.WasDeleted(mg) {
-		return
+// trackUsage creates a ProviderConfigUsage. It is for information only, so errors are ignored: in a
+// namespace that is being deleted, no object can be created.
+func trackUsage(ctx context.Context, t resource.ModernTracker, mg resource.ModernManaged) {
+	if t != nil && !meta.WasDeleted(mg) {
+		_ = t.Track(ctx, mg)
 	}
-	_ = t.tracker.Track(ctx, mg)
 }
 
 // secretKey is a key of a Secret in a specific namespace.
@@ -175,9 +173,9 @@ func clusterKey(s *commonv1alpha1.SecretKeySelector) *secretKey {
 	return localKey(&s.LocalSecretKeySelector, s.Namespace)
 }
 
-// configVersion returns a string that changes with the spec of a provider config and with its
+// ConfigVersion returns a string that changes with the spec of a provider config and with its
 // Secrets.
-func configVersion(ctx context.Context, s *Secrets, o client.Object, secrets ...types.NamespacedName) (string, error) {
+func (s *Secrets) ConfigVersion(ctx context.Context, o client.Object, secrets ...types.NamespacedName) (string, error) {
 	v := []string{string(o.GetUID()), fmt.Sprint(o.GetGeneration())}
 	for _, n := range secrets {
 		sv, err := s.Version(ctx, n)

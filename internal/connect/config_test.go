@@ -43,8 +43,8 @@ func TestSecretCannotBeRead(t *testing.T) {
 	}
 }
 
-// TestGone verifies which errors mean that an object of a deleted namespace no longer exists.
-func TestGone(t *testing.T) {
+// TestIsLocalConfigMissing verifies which errors mean that an object of a deleted namespace no longer exists.
+func TestIsLocalConfigMissing(t *testing.T) {
 	login := types.NamespacedName{Namespace: "shop", Name: "login"}
 	elsewhere := types.NamespacedName{Namespace: "system", Name: "login"}
 	wrapped := func(err error) error { return fmt.Errorf("cannot connect: %w", WithReason(err, ReasonConfigNotReady)) }
@@ -55,23 +55,23 @@ func TestGone(t *testing.T) {
 		want   bool
 	}{
 		"Secret":        {"The Secret was deleted with its namespace.", KindProviderConfig, wrapped(&MissingSecretError{Secret: login}), true},
-		"Config":        {"The ProviderConfig was deleted with its namespace.", KindProviderConfig, wrapped(&missingConfigError{kind: KindProviderConfig, name: "default"}), true},
+		"Config":        {"The ProviderConfig was deleted with its namespace.", KindProviderConfig, wrapped(&missingServerError{kind: KindProviderConfig, name: types.NamespacedName{Namespace: "shop"}}), true},
 		"Key":           {"A user can add the missing key.", KindProviderConfig, wrapped(&MissingSecretError{Secret: login, Key: "pass"}), false},
 		"ElsewhereGone": {"A user can create the Secret in another namespace again.", KindProviderConfig, wrapped(&MissingSecretError{Secret: elsewhere}), false},
-		"ClusterConfig": {"An administrator can create it again.", KindClusterProviderConfig, wrapped(&missingConfigError{kind: KindClusterProviderConfig, name: "default"}), false},
+		"ClusterConfig": {"An administrator can create it again.", KindClusterProviderConfig, wrapped(&missingServerError{kind: KindClusterProviderConfig}), false},
 		"ClusterSecret": {"An administrator can refer to another Secret.", KindClusterProviderConfig, wrapped(&MissingSecretError{Secret: login}), false},
 		"Unknown":       {"The error is unknown.", KindProviderConfig, errBoom, false},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := Gone(tc.err, database(tc.kind, "default")); got != tc.want {
+			if got := IsLocalConfigMissing(tc.err, database(tc.kind, "default")); got != tc.want {
 				t.Errorf("%s want %t, got %t", tc.reason, tc.want, got)
 			}
 		})
 	}
 	noReference := database(KindProviderConfig, "default")
 	noReference.Spec.ProviderConfigReference = nil
-	if Gone(errors.Join(wrapped(&MissingSecretError{Secret: login})), noReference) {
+	if IsLocalConfigMissing(errors.Join(wrapped(&MissingSecretError{Secret: login})), noReference) {
 		t.Error("an object that refers to no config needs none")
 	}
 }

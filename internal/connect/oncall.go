@@ -10,6 +10,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
@@ -24,7 +25,7 @@ type Oncall struct {
 	secrets     *Secrets
 	credentials *credential.Store
 	terdut      *Terdut
-	usage       usageTracker
+	usage       resource.ModernTracker
 
 	// tokens are the last API keys of provider configs by UID. In a namespace that is being
 	// deleted, the Secret can be deleted before the Teams, which still need the key.
@@ -33,7 +34,7 @@ type Oncall struct {
 
 // NewOncall returns an Oncall. The tracker can be nil.
 func NewOncall(kube client.Reader, s *Secrets, c *credential.Store, t *Terdut, tracker resource.ModernTracker) *Oncall {
-	return &Oncall{kube: kube, secrets: s, credentials: c, terdut: t, usage: usageTracker{tracker: tracker}}
+	return &Oncall{kube: kube, secrets: s, credentials: c, terdut: t, usage: tracker}
 }
 
 // A Server is the on-call server of a provider config.
@@ -59,63 +60,14 @@ func (s *Server) Deleting() bool {
 	return meta.WasDeleted(s.Config) || (s.Bootstrap != nil && meta.WasDeleted(s.Bootstrap))
 }
 
-// A MissingServerError is the error for a provider config or Bootstrap that does not exist.
-type MissingServerError struct {
-	Kind string
-	Name types.NamespacedName
-}
-
-// Error implements error.
-func (e *MissingServerError) Error() string {
-	if e.Name.Namespace == "" {
-		return fmt.Sprintf("%s %q does not exist", e.Kind, e.Name.Name)
-	}
-	return fmt.Sprintf("%s %q does not exist", e.Kind, e.Name)
-}
-
-// IsMissingServer reports whether an error is a *MissingServerError.
-func IsMissingServer(err error) bool {
-	e := (*MissingServerError)(nil)
-	return errors.As(err, &e)
-}
-
-// serverRef returns the provider config in serverRef, which must be set.
-func serverRef(t *v1alpha1.Team) types.NamespacedName {
-	ref := t.Spec.ForProvider.ServerRef
-	n := types.NamespacedName{Namespace: t.GetNamespace(), Name: ref.Name}
-	if ref.Namespace != nil {
-		n.Namespace = *ref.Namespace
-	}
-	return n
-}
-
-// ConfigOf returns the provider config of a Team, without checking that the Team can use it. It
-// returns a *MissingServerError if the provider config does not exist.
+// ConfigOf returns the provider config of a Team, without checking that the Team can use it. If it
+// does not exist, IsMissingServer is true for the error.
 func (o *Oncall) ConfigOf(ctx context.Context, t *v1alpha1.Team) (resource.ProviderConfig, error) {
 	if t.Spec.ForProvider.ServerRef == nil {
 		// A ProviderConfigUsage can only refer to providerConfigRef.
-		o.usage.track(ctx, t)
+		trackUsage(ctx, o.usage, t)
 	}
-	kind, n, ok := ConfigRef(t)
-	if !ok {
-		return nil, WithReason(fmt.Errorf("set spec.forProvider.serverRef or spec.providerConfigRef"), v1alpha1.ReasonServerNotFound)
-	}
-	var pc resource.ProviderConfig = &v1alpha1.ClusterProviderConfig{}
-	switch kind {
-	case KindClusterProviderConfig:
-	case KindProviderConfig:
-		pc = &v1alpha1.ProviderConfig{}
-	default:
-		err := fmt.Errorf("spec.providerConfigRef.kind %q is neither %s nor %s", kind, KindProviderConfig, KindClusterProviderConfig)
-		return nil, WithReason(err, v1alpha1.ReasonServerNotFound)
-	}
-	if err := o.kube.Get(ctx, n, pc); err != nil {
-		if kerrors.IsNotFound(err) {
-			return nil, WithReason(&MissingServerError{Kind: kind, Name: n}, v1alpha1.ReasonServerNotFound)
-		}
-		return nil, fmt.Errorf("cannot get %s %q: %w", kind, n, err)
-	}
-	return pc, checkDeleted(pc, kind, t)
+	return getConfig(ctx, o.kube, t, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}, v1alpha1.ReasonServerNotFound)
 }
 
 // Server returns the server of a provider config. If the server is not available yet, the error has
@@ -128,9 +80,9 @@ func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Serve
 		if c.Spec.BootstrapRef != nil {
 			return s, o.fromBootstrap(ctx, s, c)
 		}
-		s.Endpoint, s.CABundle, key = deref(c.Spec.Endpoint), deref(c.Spec.CABundle), localKey(c.Spec.SecretRef, c.Namespace)
+		s.Endpoint, s.CABundle, key = ptr.Deref(c.Spec.Endpoint, ""), ptr.Deref(c.Spec.CABundle, ""), localKey(c.Spec.SecretRef, c.Namespace)
 	case *v1alpha1.ClusterProviderConfig:
-		s.Endpoint, s.CABundle, key = c.Spec.Endpoint, deref(c.Spec.CABundle), clusterKey(&c.Spec.SecretRef)
+		s.Endpoint, s.CABundle, key = c.Spec.Endpoint, ptr.Deref(c.Spec.CABundle, ""), clusterKey(&c.Spec.SecretRef)
 	}
 	if s.Endpoint == "" || key == nil {
 		return s, WithReason(fmt.Errorf("the provider config needs a bootstrapRef, or endpoint and secretRef"), v1alpha1.ReasonConfigNotReady)
@@ -145,7 +97,7 @@ func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Serve
 // token returns the API key in the Secret of a provider config. If both are being deleted and the
 // Secret no longer exists, it returns the last key.
 func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *secretKey) (terdut.Secret, error) {
-	v, _, err := o.secrets.Credentials(ctx, key.NamespacedName, key.key)
+	v, err := o.secrets.credential(ctx, key)
 	if e := (*MissingSecretError)(nil); errors.As(err, &e) && meta.WasDeleted(pc) {
 		if last, ok := o.tokens.Load(pc.GetUID()); ok {
 			return last.(terdut.Secret), nil //nolint:forcetypeassert // Nothing else is stored.
@@ -154,8 +106,8 @@ func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *sec
 	if err != nil {
 		return "", configError(err)
 	}
-	o.tokens.Store(pc.GetUID(), terdut.Secret(v[0]))
-	return terdut.Secret(v[0]), nil
+	o.tokens.Store(pc.GetUID(), terdut.Secret(v))
+	return terdut.Secret(v), nil
 }
 
 func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.ProviderConfig) error {
@@ -163,12 +115,12 @@ func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.Provi
 	b := &v1alpha1.Bootstrap{}
 	if err := o.kube.Get(ctx, n, b); err != nil {
 		if kerrors.IsNotFound(err) {
-			return WithReason(&MissingServerError{Kind: v1alpha1.BootstrapKind, Name: n}, v1alpha1.ReasonConfigNotReady)
+			return WithReason(&missingServerError{kind: v1alpha1.BootstrapKind, name: n}, v1alpha1.ReasonConfigNotReady)
 		}
 		return fmt.Errorf("cannot get Bootstrap %q: %w", n, err)
 	}
 	s.Bootstrap, s.InstanceKeyOwner = b, credential.OwnerOf(v1alpha1.BootstrapKind, b)
-	s.Endpoint, s.CABundle = b.Spec.ForProvider.Endpoint, deref(b.Spec.ForProvider.CABundle)
+	s.Endpoint, s.CABundle = b.Spec.ForProvider.Endpoint, ptr.Deref(b.Spec.ForProvider.CABundle, "")
 	cred, err := o.credentials.Get(ctx, s.InstanceKeyOwner)
 	if err != nil {
 		return err
@@ -230,10 +182,3 @@ func (o *Oncall) Secrets(pc resource.ProviderConfig) []types.NamespacedName {
 
 // Forget deletes the key of a deleted provider config.
 func (o *Oncall) Forget(uid types.UID) { o.tokens.Delete(uid) }
-
-func deref(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
-}

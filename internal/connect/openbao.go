@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
@@ -25,7 +26,7 @@ const tokenSeconds = 600
 type OpenBao struct {
 	kube    client.Client
 	secrets *Secrets
-	usage   usageTracker
+	usage   resource.ModernTracker
 	pool    *pool[*openbao.Client]
 	// Adjust can change the configuration of new clients. Tests use it to inject faults.
 	Adjust func(*openbao.Config)
@@ -34,7 +35,7 @@ type OpenBao struct {
 // NewOpenBao returns an OpenBao. The tracker can be nil.
 func NewOpenBao(kube client.Client, s *Secrets, t resource.ModernTracker) *OpenBao {
 	closeClient := func(c *openbao.Client) { c.Close(context.Background()) }
-	return &OpenBao{kube: kube, secrets: s, usage: usageTracker{tracker: t}, pool: newPool(closeClient)}
+	return &OpenBao{kube: kube, secrets: s, usage: t, pool: newPool(closeClient)}
 }
 
 // An OpenBaoConfig is a ProviderConfig or ClusterProviderConfig.
@@ -56,10 +57,7 @@ type OpenBaoConfig struct {
 
 // ExternalAddress returns the address for External Secrets and users.
 func (c *OpenBaoConfig) ExternalAddress() string {
-	if a := c.Server.ExternalAddress; a != nil {
-		return *a
-	}
-	return c.Server.Address
+	return ptr.Deref(c.Server.ExternalAddress, c.Server.Address)
 }
 
 // Secrets returns the Secrets that the provider config refers to.
@@ -109,8 +107,8 @@ func OpenBaoConfigOf(o client.Object) (*OpenBaoConfig, error) {
 // Connect returns the provider config of a managed resource and a client. The client logs in with
 // the first request.
 func (b *OpenBao) Connect(ctx context.Context, mg resource.ModernManaged) (*OpenBaoConfig, *openbao.Client, error) {
-	b.usage.track(ctx, mg)
-	o, err := configOf(ctx, b.kube, mg, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{})
+	trackUsage(ctx, b.usage, mg)
+	o, err := getConfig(ctx, b.kube, mg, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}, ReasonConfigNotReady)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -131,7 +129,7 @@ func (b *OpenBao) Connect(ctx context.Context, mg resource.ModernManaged) (*Open
 
 // Client returns the client of a provider config.
 func (b *OpenBao) Client(ctx context.Context, c *OpenBaoConfig) (*openbao.Client, error) {
-	version := func() (string, error) { return configVersion(ctx, b.secrets, c.Object, c.Secrets()...) }
+	version := func() (string, error) { return b.secrets.ConfigVersion(ctx, c.Object, c.Secrets()...) }
 	return b.pool.get(c.Object, version, func() (*openbao.Client, error) {
 		cfg, err := b.config(ctx, c)
 		if err != nil {
@@ -149,37 +147,21 @@ func (b *OpenBao) Client(ctx context.Context, c *OpenBaoConfig) (*openbao.Client
 func (b *OpenBao) Forget(uid types.UID) { b.pool.forget(uid) }
 
 func (b *OpenBao) config(ctx context.Context, c *OpenBaoConfig) (openbao.Config, error) {
-	cfg := openbao.Config{Address: c.Server.Address}
-	if n := c.Server.Namespace; n != nil {
-		cfg.Namespace = *n
+	ca, err := b.secrets.caBundle(ctx, c.Server.CABundle, c.ca)
+	if err != nil {
+		return openbao.Config{}, err
 	}
-	switch {
-	case c.Server.CABundle != nil:
-		cfg.CABundle = []byte(*c.Server.CABundle)
-	case c.ca != nil:
-		v, _, err := b.secrets.Read(ctx, c.ca.NamespacedName, c.ca.key)
-		if err != nil {
-			return cfg, err
-		}
-		cfg.CABundle = []byte(v[0])
-	}
+	cfg := openbao.Config{Address: c.Server.Address, Namespace: ptr.Deref(c.Server.Namespace, ""), CABundle: []byte(ca)}
 	switch {
 	case c.token != nil:
-		v, _, err := b.secrets.Credentials(ctx, c.token.NamespacedName, c.token.key)
-		if err != nil {
-			return cfg, err
-		}
-		cfg.Auth.Token = v[0]
+		cfg.Auth.Token, err = b.secrets.credential(ctx, c.token)
 	case c.appRole != nil:
-		v, _, err := b.secrets.Credentials(ctx, c.secretID.NamespacedName, c.secretID.key)
-		if err != nil {
-			return cfg, err
-		}
-		cfg.Auth.AppRole = &openbao.AppRole{Mount: c.appRole.AuthPath, RoleID: c.appRole.RoleID, SecretID: v[0]}
+		cfg.Auth.AppRole = &openbao.AppRole{Mount: c.appRole.AuthPath, RoleID: c.appRole.RoleID}
+		cfg.Auth.AppRole.SecretID, err = b.secrets.credential(ctx, c.secretID)
 	case c.kubernetes != nil:
 		cfg.Auth.Kubernetes = &openbao.Kubernetes{Mount: c.kubernetes.AuthPath, Role: c.kubernetes.Role, JWT: b.requestToken(c)}
 	}
-	return cfg, nil
+	return cfg, err
 }
 
 // requestToken returns a function that requests a token for the ServiceAccount of the provider

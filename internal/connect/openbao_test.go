@@ -173,7 +173,7 @@ func TestOpenBaoNotReady(t *testing.T) {
 		objects []client.Object
 		names   []string
 	}{
-		"NoConfig": {"The config is missing.", nil, []string{KindProviderConfig, `"default"`}},
+		"NoConfig": {"The config is missing.", nil, []string{KindProviderConfig, `"shop/default"`}},
 		"NoSecret": {"The Secret is missing.", []client.Object{token}, []string{"shop/login"}},
 		"NoKey":    {"The key is missing.", []client.Object{token, secret("shop", "login", "other")}, []string{"shop/login", `"token"`}},
 		"NoAuth":   {"The authentication is missing.", []client.Object{localOpenBao(v1alpha1.LocalAuth{})}, []string{"authentication"}},

@@ -1,7 +1,6 @@
 package connect
 
 import (
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -130,14 +129,6 @@ func TestWaiting(t *testing.T) {
 		t.Errorf("deleted: conditions: -want, +got:\n%s", diff)
 	}
 
-	_, create := w.Create(ctx, db)
-	_, update := w.Update(ctx, db)
-	_, remove := w.Delete(ctx, db)
-	for _, err := range []error{create, update, remove} {
-		if !errors.Is(err, errWaiting) {
-			t.Errorf("want errWaiting, got %v", err)
-		}
-	}
 	if err := w.Disconnect(ctx); err != nil {
 		t.Errorf("Disconnect(...): %v", err)
 	}

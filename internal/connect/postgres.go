@@ -23,7 +23,7 @@ const copyTimeout = 5 * time.Second
 type Postgres struct {
 	kube    client.Reader
 	secrets *Secrets
-	usage   usageTracker
+	usage   resource.ModernTracker
 	pool    *pool[*postgresql.Instance]
 	// Adjust can change the configuration of new Instances. Tests use it to inject faults.
 	Adjust func(*postgresql.Config)
@@ -31,7 +31,7 @@ type Postgres struct {
 
 // NewPostgres returns a Postgres. The tracker can be nil.
 func NewPostgres(kube client.Reader, s *Secrets, t resource.ModernTracker) *Postgres {
-	return &Postgres{kube: kube, secrets: s, usage: usageTracker{tracker: t}, pool: newPool((*postgresql.Instance).Close)}
+	return &Postgres{kube: kube, secrets: s, usage: t, pool: newPool((*postgresql.Instance).Close)}
 }
 
 // A PostgresConfig is a ProviderConfig or ClusterProviderConfig.
@@ -112,8 +112,8 @@ func heartbeatOf(s v1alpha1.ProviderConfigStatus) postgresql.Heartbeat {
 // Connect returns the provider config of a managed resource and an Instance. The Instance connects
 // with the first query.
 func (p *Postgres) Connect(ctx context.Context, mg resource.ModernManaged) (*PostgresConfig, *postgresql.Instance, error) {
-	p.usage.track(ctx, mg)
-	o, err := configOf(ctx, p.kube, mg, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{})
+	trackUsage(ctx, p.usage, mg)
+	o, err := getConfig(ctx, p.kube, mg, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}, ReasonConfigNotReady)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -149,7 +149,7 @@ func (p *Postgres) CheckCopy(ctx context.Context, mg resource.ModernManaged) err
 
 // Instance returns the Instance of a provider config.
 func (p *Postgres) Instance(ctx context.Context, c *PostgresConfig) (*postgresql.Instance, error) {
-	version := func() (string, error) { return configVersion(ctx, p.secrets, c.Object, c.Secrets()...) }
+	version := func() (string, error) { return p.secrets.ConfigVersion(ctx, c.Object, c.Secrets()...) }
 	return p.pool.get(c.Object, version, func() (*postgresql.Instance, error) {
 		cfg, err := p.config(ctx, c)
 		if err != nil {
@@ -168,17 +168,7 @@ func (p *Postgres) Forget(uid types.UID) { p.pool.forget(uid) }
 
 // CABundle returns the CA certificates of the provider config, or an empty string.
 func (p *Postgres) CABundle(ctx context.Context, c *PostgresConfig) (string, error) {
-	switch {
-	case c.Server.CABundle != nil:
-		return *c.Server.CABundle, nil
-	case c.ca != nil:
-		v, _, err := p.secrets.Read(ctx, c.ca.NamespacedName, c.ca.key)
-		if err != nil {
-			return "", err
-		}
-		return v[0], nil
-	}
-	return "", nil
+	return p.secrets.caBundle(ctx, c.Server.CABundle, c.ca)
 }
 
 func (p *Postgres) config(ctx context.Context, c *PostgresConfig) (postgresql.Config, error) {

@@ -124,7 +124,7 @@ func TestPostgresNotReady(t *testing.T) {
 	}{
 		"NoReference":   {"The reference is missing.", noReference, nil, []string{"providerConfigRef"}},
 		"WrongKind":     {"The kind is unknown.", database("Config", "default"), nil, []string{`"Config"`}},
-		"NoConfig":      {"The config is missing.", database(KindProviderConfig, "default"), nil, []string{KindProviderConfig, `"default"`}},
+		"NoConfig":      {"The config is missing.", database(KindProviderConfig, "default"), nil, []string{KindProviderConfig, `"shop/default"`}},
 		"NoCluster":     {"The config is missing.", database(KindClusterProviderConfig, "default"), []client.Object{localPostgres(), login}, []string{KindClusterProviderConfig, `"default"`}},
 		"NoSecret":      {"The Secret is missing.", database(KindProviderConfig, "default"), []client.Object{localPostgres()}, []string{"shop/login"}},
 		"NoKey":         {"The key is missing.", database(KindProviderConfig, "default"), []client.Object{localPostgres(), without(login, "user")}, []string{"shop/login", `"user"`}},

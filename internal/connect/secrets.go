@@ -4,13 +4,12 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -70,12 +69,12 @@ func (e *MissingSecretError) Error() string {
 // Read returns the values of keys in a Secret, and the version of the Secret. If the Secret or a
 // key is missing or empty, it returns a *MissingSecretError.
 func (s *Secrets) Read(ctx context.Context, n types.NamespacedName, keys ...string) (values []string, ver string, err error) {
-	secret := &corev1.Secret{}
-	if err := s.data.Get(ctx, n, secret); err != nil {
-		if kerrors.IsNotFound(err) {
-			return nil, "", &MissingSecretError{Secret: n}
-		}
-		return nil, "", fmt.Errorf("cannot get Secret %q: %w", n, err)
+	secret, err := s.Object(ctx, n)
+	if err != nil {
+		return nil, "", err
+	}
+	if secret == nil {
+		return nil, "", &MissingSecretError{Secret: n}
 	}
 	values = make([]string, len(keys))
 	for i, k := range keys {
@@ -112,90 +111,23 @@ func (s *Secrets) Object(ctx context.Context, n types.NamespacedName) (*corev1.S
 	return secret, nil
 }
 
-// drainTime is how long a replaced client stays open for the reconciles that still use it.
-const drainTime = 2 * time.Minute
-
-// pool shares one client per provider config. It replaces the client when the config or a Secret
-// that the config names changes. A closed client must still work, because a reconcile may use it
-// for longer than drainTime.
-type pool[C any] struct {
-	mu      sync.Mutex // Never held during a call of the API server.
-	entries map[types.UID]*entry[C]
-	close   func(C)
-}
-
-// entry is the client of one config. An entry is never removed, so that all callers lock the same
-// one.
-type entry[C any] struct {
-	mu         sync.Mutex
-	ok         bool
-	generation int64
-	version    string
-	client     C
-}
-
-func newPool[C any](closeFn func(C)) *pool[C] {
-	return &pool[C]{entries: map[types.UID]*entry[C]{}, close: closeFn}
-}
-
-func (p *pool[C]) entry(uid types.UID) *entry[C] {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	e, ok := p.entries[uid]
-	if !ok {
-		e = &entry[C]{}
-		p.entries[uid] = e
-	}
-	return e
-}
-
-// get returns the client of a config, and creates it if the version has changed. Callers with the
-// same config wait for each other, so that many reconciles after a change create only one client.
-// The version is read after that wait, and a caller with an outdated config gets the current
-// client. So an older client never replaces a newer one.
-func (p *pool[C]) get(config metav1.Object, version func() (string, error), create func() (C, error)) (C, error) {
-	e := p.entry(config.GetUID())
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.ok && config.GetGeneration() < e.generation {
-		return e.client, nil
-	}
-	var none C
-	v, err := version()
+// credential returns one value like Credentials.
+func (s *Secrets) credential(ctx context.Context, k *secretKey) (string, error) {
+	v, _, err := s.Credentials(ctx, k.NamespacedName, k.key)
 	if err != nil {
-		return none, err
+		return "", err
 	}
-	if e.ok && e.version == v {
-		return e.client, nil
+	return v[0], nil
+}
+
+// caBundle returns the inline CA certificates of a provider config, or else those in its Secret.
+func (s *Secrets) caBundle(ctx context.Context, inline *string, ref *secretKey) (string, error) {
+	if inline != nil || ref == nil {
+		return ptr.Deref(inline, ""), nil
 	}
-	c, err := create()
+	v, _, err := s.Read(ctx, ref.NamespacedName, ref.key)
 	if err != nil {
-		return none, err
+		return "", err
 	}
-	if old := e.client; e.ok {
-		time.AfterFunc(drainTime, func() { p.close(old) })
-	}
-	e.ok, e.generation, e.version, e.client = true, config.GetGeneration(), v, c
-	return c, nil
-}
-
-// known returns the last client of a config, whatever its version.
-func (p *pool[C]) known(uid types.UID) (C, bool) {
-	e := p.entry(uid)
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.client, e.ok
-}
-
-// forget closes the client of a config that no longer exists.
-func (p *pool[C]) forget(uid types.UID) {
-	e := p.entry(uid)
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if !e.ok {
-		return
-	}
-	go p.close(e.client)
-	var none C
-	e.ok, e.client = false, none
+	return v[0], nil
 }

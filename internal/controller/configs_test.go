@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -18,7 +17,6 @@ import (
 	accessv1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/access/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall"
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql"
@@ -55,60 +53,24 @@ func TestConfigKinds(t *testing.T) {
 		}
 	}
 
-	groups := map[string]func(setup.Options) []setup.ProviderConfigKind{
-		"oncall.terdut.ryuvia.com": func(o setup.Options) []setup.ProviderConfigKind {
-			return oncall.ConfigKinds(nil, o)
-		},
-		"openbao.terdut.ryuvia.com": openbao.ConfigKinds,
-		"postgresql.terdut.ryuvia.com": func(o setup.Options) []setup.ProviderConfigKind {
-			return postgresql.ConfigKinds(nil, o)
-		},
+	groups := map[string]setup.ConfigGroup{}
+	for _, g := range []setup.ConfigGroup{
+		oncall.ConfigGroup(nil, setup.Options{}), openbao.ConfigGroup(setup.Options{}), postgresql.ConfigGroup(nil, setup.Options{}),
+	} {
+		groups[g.GroupVersion.Group] = g
 	}
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(withConfigs)), slices.Sorted(maps.Keys(groups))); diff != "" {
 		t.Errorf("groups with provider configs: -scheme, +tested:\n%s", diff)
 	}
-	kindOf := func(o any) schema.GroupVersionKind {
-		t.Helper()
-		gvks, _, err := s.ObjectKinds(o.(runtime.Object))
-		if err != nil || len(gvks) != 1 {
-			t.Fatalf("%T: %v %v", o, gvks, err)
+	for name, g := range groups {
+		users := make([]string, len(g.Users))
+		for i, u := range g.Users {
+			users[i] = u.Kind
 		}
-		return gvks[0]
-	}
-	for group, kinds := range groups {
-		slices.Sort(managed[group])
-		var names []string
-		for _, k := range kinds(setup.Options{}) {
-			names = append(names, k.GVK.Kind)
-			where := fmt.Sprintf("%s of %s", k.GVK.Kind, group)
-
-			if got := kindOf(k.New()); got != k.GVK || k.GVK.Group != group {
-				t.Errorf("%s: New() returns a %s", where, got)
-			}
-			if got := kindOf(k.NewList()); got.Kind != k.GVK.Kind+"List" || got.Group != group {
-				t.Errorf("%s: NewList() returns a %s", where, got)
-			}
-			var counted, watched []string
-			for _, l := range k.Users {
-				counted = append(counted, strings.TrimSuffix(kindOf(l).Kind, "List"))
-			}
-			for _, o := range k.UserKinds {
-				watched = append(watched, kindOf(o).Kind)
-			}
-			slices.Sort(counted)
-			slices.Sort(watched)
-			if diff := cmp.Diff(managed[group], counted); diff != "" {
-				t.Errorf("%s: kinds that are counted: -want, +got:\n%s", where, diff)
-			}
-			if diff := cmp.Diff(managed[group], watched); diff != "" {
-				t.Errorf("%s: kinds that are watched: -want, +got:\n%s", where, diff)
-			}
-			if k.Secrets == nil || k.Probe == nil || k.Forget == nil {
-				t.Errorf("%s: Secrets, Probe and Forget must be set", where)
-			}
-		}
-		if diff := cmp.Diff([]string{connect.KindProviderConfig, connect.KindClusterProviderConfig}, names); diff != "" {
-			t.Errorf("kinds of provider config of %s: -want, +got:\n%s", group, diff)
+		slices.Sort(users)
+		slices.Sort(managed[name])
+		if diff := cmp.Diff(managed[name], users); diff != "" {
+			t.Errorf("users of the provider configs of %s: -scheme, +counted:\n%s", name, diff)
 		}
 	}
 }

@@ -14,17 +14,6 @@ const ChildByTeam = "spec.forProvider.team"
 // AnyTeam is not a valid name of an object.
 const AnyTeam = "*"
 
-// IntegrationBySecret finds Integrations by the name of the Secret for their webhook.
-const IntegrationBySecret = "spec.forProvider.secretName"
-
-// SecretNameOf is the index function for IntegrationBySecret.
-func SecretNameOf(o client.Object) []string {
-	if i, ok := o.(*v1alpha1.Integration); ok {
-		return []string{i.Spec.ForProvider.SecretName}
-	}
-	return nil
-}
-
 // TeamNameOf is the index function for ChildByTeam.
 func TeamNameOf(o client.Object) []string {
 	p, ok := TeamParametersOf(o)

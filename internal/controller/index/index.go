@@ -4,7 +4,9 @@ package index
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -47,6 +49,16 @@ const (
 	SecretCheckByWorkload = "spec.forProvider.workloadRefs"
 )
 
+// Indexes of on-call kinds by objects in their own namespace.
+const (
+	// ConfigByBootstrap is the name of the Bootstrap of a ProviderConfig.
+	ConfigByBootstrap = "spec.bootstrapRef.name"
+	// BootstrapBySecret is the name of the Secret with the administrator's API key.
+	BootstrapBySecret = "spec.forProvider.adminKeySecretRef.name"
+	// IntegrationBySecret is the name of the Secret for the webhook.
+	IntegrationBySecret = "spec.forProvider.secretName"
+)
+
 // WorkloadKey returns the key of a workload. Each kind exists in one API group only, so the key
 // does not need the group.
 func WorkloadKey(kind, name string) string { return kind + "/" + name }
@@ -54,7 +66,7 @@ func WorkloadKey(kind, name string) string { return kind + "/" + name }
 // Add adds the indexes of an object's kind, if it has any. It is called once for each kind, before
 // the cache watches that kind.
 func Add(mgr ctrl.Manager, o client.Object) error {
-	for field, f := range indexesOf(o) {
+	for field, f := range Of(o) {
 		if err := mgr.GetFieldIndexer().IndexField(context.Background(), o, field, f); err != nil {
 			return fmt.Errorf("cannot index %T by %s: %w", o, field, err)
 		}
@@ -62,117 +74,69 @@ func Add(mgr ctrl.Manager, o client.Object) error {
 	return nil
 }
 
-func indexesOf(o client.Object) map[string]client.IndexerFunc {
-	switch o.(type) {
-	case *postgresqlv1alpha1.PGDatabase:
-		return map[string]client.IndexerFunc{
-			connect.IndexConfig:   connect.ConfigKeyOf,
-			PGDatabaseByBaoSecret: baoSecretOf,
-			PGDatabaseBySecret:    secretsOf,
+// Of returns the index functions of an object's kind, by the name of the index.
+func Of(kind client.Object) map[string]client.IndexerFunc {
+	indexes := map[string]client.IndexerFunc{}
+	for name := range keysOf(kind) {
+		indexes[name] = func(o client.Object) []string {
+			return slices.DeleteFunc(keysOf(o)[name], func(key string) bool { return key == "" })
 		}
-	case *postgresqlv1alpha1.PGLogin:
-		return map[string]client.IndexerFunc{
-			connect.IndexConfig: connect.ConfigKeyOf,
-			PGLoginByDatabase:   databaseOf,
-			PGLoginByBaoSecret:  baoSecretOf,
-			PGLoginBySecret:     secretsOf,
-		}
-	case *openbaov1alpha1.BaoSecret:
-		return map[string]client.IndexerFunc{connect.IndexConfig: connect.ConfigKeyOf, BaoSecretBySecret: sourcesOf}
-	case *accessv1alpha1.Policy, *accessv1alpha1.KubernetesAuthRole, *accessv1alpha1.AppRole, *oncallv1alpha1.Team:
-		return map[string]client.IndexerFunc{connect.IndexConfig: connect.ConfigKeyOf}
-	case *oncallv1alpha1.ProviderConfig:
-		return map[string]client.IndexerFunc{ConfigByBootstrap: BootstrapOf}
-	case *oncallv1alpha1.Bootstrap:
-		return map[string]client.IndexerFunc{BootstrapBySecret: AdminKeySecretOf}
-	case *oncallv1alpha1.EscalationPolicy, *oncallv1alpha1.DeadmanSwitch:
-		return map[string]client.IndexerFunc{ChildByTeam: TeamNameOf}
-	case *oncallv1alpha1.Integration:
-		return map[string]client.IndexerFunc{ChildByTeam: TeamNameOf, IntegrationBySecret: SecretNameOf}
-	case *secretsv1alpha1.SecretCheck:
-		return secretChecks()
 	}
-	return nil
+	return indexes
 }
 
-func secretChecks() map[string]client.IndexerFunc {
-	return map[string]client.IndexerFunc{
-		SecretCheckBySecret: checked(func(p secretsv1alpha1.ContractParameters) []string { return []string{p.SecretRef.Name} }),
-		SecretCheckByExternalSecret: checked(func(p secretsv1alpha1.ContractParameters) []string {
-			if p.ExternalSecretRef == nil {
-				return nil
-			}
-			return []string{p.ExternalSecretRef.Name}
-		}),
-		SecretCheckByWorkload: checked(func(p secretsv1alpha1.ContractParameters) []string {
-			keys := make([]string, len(p.WorkloadRefs))
-			for i, w := range p.WorkloadRefs {
-				keys[i] = WorkloadKey(w.Kind, w.Name)
-			}
-			return keys
-		}),
-	}
-}
-
-// checked returns an index function for SecretChecks.
-func checked(f func(secretsv1alpha1.ContractParameters) []string) client.IndexerFunc {
-	return func(o client.Object) []string {
-		c, ok := o.(*secretsv1alpha1.SecretCheck)
-		if !ok {
-			return nil
-		}
-		return f(c.Spec.ForProvider.ContractParameters)
-	}
-}
-
-func databaseOf(o client.Object) []string {
-	if l, ok := o.(*postgresqlv1alpha1.PGLogin); ok {
-		return []string{l.Spec.ForProvider.DatabaseRef.Name}
-	}
-	return nil
-}
-
-// roleOf returns the source of the password and the login check of a PGDatabase or PGLogin.
-func roleOf(o client.Object) (from postgresqlv1alpha1.PasswordSource, check *postgresqlv1alpha1.LoginCheck) {
+// keysOf returns the keys of an object in each index of its kind. The key of an unset reference is
+// empty.
+func keysOf(o client.Object) map[string][]string {
 	switch o := o.(type) {
 	case *postgresqlv1alpha1.PGDatabase:
-		return o.Spec.ForProvider.Owner.PasswordFrom, o.Spec.ForProvider.LoginCheck
+		p := &o.Spec.ForProvider
+		return map[string][]string{
+			connect.IndexConfig:   connect.ConfigKeyOf(o),
+			PGDatabaseByBaoSecret: {orZero(p.Owner.PasswordFrom.BaoSecretRef).Name},
+			PGDatabaseBySecret:    {orZero(p.Owner.PasswordFrom.SecretKeyRef).Name, orZero(p.LoginCheck).SecretRef.Name},
+		}
 	case *postgresqlv1alpha1.PGLogin:
-		return o.Spec.ForProvider.PasswordFrom, o.Spec.ForProvider.LoginCheck
-	}
-	return from, nil
-}
-
-func baoSecretOf(o client.Object) []string {
-	from, _ := roleOf(o)
-	if from.BaoSecretRef == nil {
-		return nil
-	}
-	return []string{from.BaoSecretRef.Name}
-}
-
-func secretsOf(o client.Object) []string {
-	from, check := roleOf(o)
-	var names []string
-	if from.SecretKeyRef != nil {
-		names = append(names, from.SecretKeyRef.Name)
-	}
-	if check != nil {
-		names = append(names, check.SecretRef.Name)
-	}
-	return names
-}
-
-func sourcesOf(o client.Object) []string {
-	s, ok := o.(*openbaov1alpha1.BaoSecret)
-	if !ok {
-		return nil
-	}
-	var names []string
-	for _, d := range s.Spec.ForProvider.Data {
-		if d.ValueFrom != nil {
-			names = append(names, d.ValueFrom.SecretKeyRef.Name)
+		p := &o.Spec.ForProvider
+		return map[string][]string{
+			connect.IndexConfig: connect.ConfigKeyOf(o),
+			PGLoginByDatabase:   {p.DatabaseRef.Name},
+			PGLoginByBaoSecret:  {orZero(p.PasswordFrom.BaoSecretRef).Name},
+			PGLoginBySecret:     {orZero(p.PasswordFrom.SecretKeyRef).Name, orZero(p.LoginCheck).SecretRef.Name},
+		}
+	case *openbaov1alpha1.BaoSecret:
+		secrets := make([]string, len(o.Spec.ForProvider.Data))
+		for i, d := range o.Spec.ForProvider.Data {
+			secrets[i] = orZero(d.ValueFrom).SecretKeyRef.Name
+		}
+		return map[string][]string{connect.IndexConfig: connect.ConfigKeyOf(o), BaoSecretBySecret: secrets}
+	case *accessv1alpha1.Policy, *accessv1alpha1.KubernetesAuthRole, *accessv1alpha1.AppRole, *oncallv1alpha1.Team:
+		return map[string][]string{connect.IndexConfig: connect.ConfigKeyOf(o)}
+	case *oncallv1alpha1.ProviderConfig:
+		return map[string][]string{ConfigByBootstrap: {orZero(o.Spec.BootstrapRef).Name}}
+	case *oncallv1alpha1.Bootstrap:
+		return map[string][]string{BootstrapBySecret: {orZero(o.Spec.ForProvider.AdminKeySecretRef).Name}}
+	case *oncallv1alpha1.EscalationPolicy, *oncallv1alpha1.DeadmanSwitch:
+		return map[string][]string{ChildByTeam: TeamNameOf(o)}
+	case *oncallv1alpha1.Integration:
+		return map[string][]string{ChildByTeam: TeamNameOf(o), IntegrationBySecret: {o.Spec.ForProvider.SecretName}}
+	case *secretsv1alpha1.SecretCheck:
+		p := &o.Spec.ForProvider
+		workloads := make([]string, len(p.WorkloadRefs))
+		for i, w := range p.WorkloadRefs {
+			workloads[i] = WorkloadKey(w.Kind, w.Name)
+		}
+		return map[string][]string{
+			SecretCheckBySecret:         {p.SecretRef.Name},
+			SecretCheckByExternalSecret: {orZero(p.ExternalSecretRef).Name},
+			SecretCheckByWorkload:       workloads,
 		}
 	}
-	return names
+	return nil
+}
+
+// orZero returns the value of an optional field, or the zero value if it is not set.
+func orZero[T any](p *T) T {
+	var zero T
+	return ptr.Deref(p, zero)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -26,38 +27,22 @@ func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
 	if err := mgr.Add(&Sweeper{Live: mgr.GetAPIReader(), Store: o.Credentials, Log: o.Logger}); err != nil {
 		return fmt.Errorf("cannot set up sweeper of credentials: %w", err)
 	}
-	for _, k := range ConfigKinds(mgr.GetClient(), o) {
-		if err := setup.ProviderConfig(mgr, o, k); err != nil {
-			return err
-		}
-	}
-	return nil
+	return setup.ProviderConfigs(mgr, o, ConfigGroup(mgr.GetClient(), o))
 }
 
-// ConfigKinds returns both kinds of provider config. Only Teams refer to them, because the other
+// ConfigGroup describes both kinds of provider config. Only Teams refer to them, because the other
 // kinds use the key of their Team.
-func ConfigKinds(kube client.Reader, o setup.Options) []setup.ProviderConfigKind {
+func ConfigGroup(kube client.Reader, o setup.Options) setup.ConfigGroup {
 	p := &prober{oncall: o.Oncall}
-	base := setup.ProviderConfigKind{
-		Users:     []resource.ManagedList{&v1alpha1.TeamList{}},
-		UserKinds: []resource.ModernManaged{&v1alpha1.Team{}},
-		Secrets:   o.Oncall.Secrets,
-		Probe:     p.probe,
-		Forget:    o.Oncall.Forget,
+	return setup.ConfigGroup{
+		GroupVersion: v1alpha1.SchemeGroupVersion,
+		Users:        []schema.GroupVersionKind{v1alpha1.TeamGroupVersionKind},
+		Version:      bootstrapVersion(kube),
+		Watch:        watchBootstraps(kube),
+		Secrets:      o.Oncall.Secrets,
+		Probe:        p.probe,
+		Forget:       o.Oncall.Forget,
 	}
-
-	namespaced := base
-	namespaced.GVK = v1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig)
-	namespaced.New = func() resource.ProviderConfig { return &v1alpha1.ProviderConfig{} }
-	namespaced.NewList = func() client.ObjectList { return &v1alpha1.ProviderConfigList{} }
-	namespaced.Version = bootstrapVersion(kube)
-	namespaced.Watch = watchBootstraps(kube)
-
-	cluster := base
-	cluster.GVK = v1alpha1.SchemeGroupVersion.WithKind(connect.KindClusterProviderConfig)
-	cluster.New = func() resource.ProviderConfig { return &v1alpha1.ClusterProviderConfig{} }
-	cluster.NewList = func() client.ObjectList { return &v1alpha1.ClusterProviderConfigList{} }
-	return []setup.ProviderConfigKind{namespaced, cluster}
 }
 
 // bootstrapVersion returns a text that changes with the Bootstrap that a config refers to.

@@ -6,9 +6,9 @@ import (
 	"errors"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -21,38 +21,21 @@ import (
 
 // SetupConfigs starts the controllers of ProviderConfigs and ClusterProviderConfigs.
 func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
-	for _, k := range ConfigKinds(o) {
-		if err := setup.ProviderConfig(mgr, o, k); err != nil {
-			return err
-		}
-	}
-	return nil
+	return setup.ProviderConfigs(mgr, o, ConfigGroup(o))
 }
 
-// ConfigKinds returns ProviderConfig and ClusterProviderConfig.
-func ConfigKinds(o setup.Options) []setup.ProviderConfigKind {
-	base := setup.ProviderConfigKind{
-		Users: []resource.ManagedList{
-			&v1alpha1.BaoSecretList{}, &accessv1alpha1.PolicyList{}, &accessv1alpha1.KubernetesAuthRoleList{}, &accessv1alpha1.AppRoleList{},
-		},
-		UserKinds: []resource.ModernManaged{
-			&v1alpha1.BaoSecret{}, &accessv1alpha1.Policy{}, &accessv1alpha1.KubernetesAuthRole{}, &accessv1alpha1.AppRole{},
+// ConfigGroup describes ProviderConfig and ClusterProviderConfig.
+func ConfigGroup(o setup.Options) setup.ConfigGroup {
+	return setup.ConfigGroup{
+		GroupVersion: v1alpha1.SchemeGroupVersion,
+		Users: []schema.GroupVersionKind{
+			v1alpha1.BaoSecretGroupVersionKind,
+			accessv1alpha1.Policy_GroupVersionKind, accessv1alpha1.KubernetesAuthRole_GroupVersionKind, accessv1alpha1.AppRole_GroupVersionKind,
 		},
 		Secrets: secretsOf,
 		Probe:   func(ctx context.Context, pc resource.ProviderConfig) bool { return probe(ctx, o.OpenBao, pc) },
 		Forget:  o.OpenBao.Forget,
 	}
-
-	namespaced := base
-	namespaced.GVK = v1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig)
-	namespaced.New = func() resource.ProviderConfig { return &v1alpha1.ProviderConfig{} }
-	namespaced.NewList = func() client.ObjectList { return &v1alpha1.ProviderConfigList{} }
-
-	cluster := base
-	cluster.GVK = v1alpha1.SchemeGroupVersion.WithKind(connect.KindClusterProviderConfig)
-	cluster.New = func() resource.ProviderConfig { return &v1alpha1.ClusterProviderConfig{} }
-	cluster.NewList = func() client.ObjectList { return &v1alpha1.ClusterProviderConfigList{} }
-	return []setup.ProviderConfigKind{namespaced, cluster}
 }
 
 func secretsOf(pc resource.ProviderConfig) []types.NamespacedName {

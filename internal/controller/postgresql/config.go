@@ -12,6 +12,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"github.com/prometheus/client_golang/prometheus"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -30,36 +31,20 @@ func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
 	if err := metrics.Registry.Register(retainedMetric(mgr.GetClient())); err != nil {
 		return fmt.Errorf("cannot register metrics of retained databases: %w", err)
 	}
-	for _, k := range ConfigKinds(mgr.GetClient(), o) {
-		if err := setup.ProviderConfig(mgr, o, k); err != nil {
-			return err
-		}
-	}
-	return nil
+	return setup.ProviderConfigs(mgr, o, ConfigGroup(mgr.GetClient(), o))
 }
 
-// ConfigKinds returns the namespaced and the cluster-scoped kind of provider config.
-func ConfigKinds(kube client.Reader, o setup.Options) []setup.ProviderConfigKind {
+// ConfigGroup describes the namespaced and the cluster-scoped kind of provider config.
+func ConfigGroup(kube client.Reader, o setup.Options) setup.ConfigGroup {
 	p := &prober{kube: kube, postgres: o.Postgres, controlPlane: o.ControlPlane, someNamespaces: o.SomeNamespaces}
-	base := setup.ProviderConfigKind{
-		Users:     []resource.ManagedList{&v1alpha1.PGDatabaseList{}, &v1alpha1.PGLoginList{}},
-		UserKinds: []resource.ModernManaged{&v1alpha1.PGDatabase{}, &v1alpha1.PGLogin{}},
-		Secrets:   secretsOf,
-		Probe:     p.probe,
-		Interval:  postgresql.HeartbeatInterval,
-		Forget:    o.Postgres.Forget,
+	return setup.ConfigGroup{
+		GroupVersion: v1alpha1.SchemeGroupVersion,
+		Users:        []schema.GroupVersionKind{v1alpha1.PGDatabaseGroupVersionKind, v1alpha1.PGLoginGroupVersionKind},
+		Secrets:      secretsOf,
+		Probe:        p.probe,
+		Interval:     postgresql.HeartbeatInterval,
+		Forget:       o.Postgres.Forget,
 	}
-
-	namespaced := base
-	namespaced.GVK = v1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig)
-	namespaced.New = func() resource.ProviderConfig { return &v1alpha1.ProviderConfig{} }
-	namespaced.NewList = func() client.ObjectList { return &v1alpha1.ProviderConfigList{} }
-
-	cluster := base
-	cluster.GVK = v1alpha1.SchemeGroupVersion.WithKind(connect.KindClusterProviderConfig)
-	cluster.New = func() resource.ProviderConfig { return &v1alpha1.ClusterProviderConfig{} }
-	cluster.NewList = func() client.ObjectList { return &v1alpha1.ClusterProviderConfigList{} }
-	return []setup.ProviderConfigKind{namespaced, cluster}
 }
 
 func secretsOf(pc resource.ProviderConfig) []types.NamespacedName {

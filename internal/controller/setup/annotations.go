@@ -51,10 +51,7 @@ func (u *annotationPatcher) UpdateCriticalAnnotations(ctx context.Context, o cli
 	if err != nil {
 		return fmt.Errorf("cannot encode annotations: %w", err)
 	}
-	patched, ok := o.DeepCopyObject().(client.Object)
-	if !ok {
-		return fmt.Errorf("%T is not an API object", o)
-	}
+	patched := o.DeepCopyObject().(client.Object)
 	var last error
 	// The result of OnError is ignored because it is nil when the context has ended.
 	_ = retry.OnError(retry.DefaultRetry,

@@ -52,7 +52,7 @@ func (w *statusWriter) Update(ctx context.Context, o client.Object, opts ...clie
 	if !ok {
 		return w.SubResourceWriter.Update(ctx, o, opts...)
 	}
-	if w.upToDate(ctx, o) || redundant(ctx, o) {
+	if w.upToDate(ctx, o, status) || onlyReportsCreation(ctx, o) {
 		return nil
 	}
 	patch, err := json.Marshal([]map[string]any{
@@ -73,9 +73,9 @@ func (w *statusWriter) Update(ctx context.Context, o client.Object, opts ...clie
 
 var errDeleted = errors.New("the object was deleted, or deleted and created again")
 
-// redundant reports whether the status says only that the external resource was created. The
+// onlyReportsCreation reports whether the status says only that the external resource was created. The
 // reconciler requeues the object after a create, and the next reconcile reports more.
-func redundant(ctx context.Context, o client.Object) bool {
+func onlyReportsCreation(ctx context.Context, o client.Object) bool {
 	mg, ok := o.(Object)
 	return ok && progressOf(ctx).created && mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionTrue
 }
@@ -88,17 +88,10 @@ func isFailedTest(err error) bool {
 }
 
 // upToDate reports whether the cache has the same version of the object, with the same status.
-func (w *statusWriter) upToDate(ctx context.Context, o client.Object) bool {
-	desired, ok := statusOf(o)
-	if !ok {
-		return false
-	}
+func (w *statusWriter) upToDate(ctx context.Context, o client.Object, desired reflect.Value) bool {
 	// A new object, because decoding into an existing one keeps the fields that the stored object
 	// does not have.
-	current, ok := reflect.New(reflect.TypeOf(o).Elem()).Interface().(client.Object)
-	if !ok {
-		return false
-	}
+	current := reflect.New(reflect.TypeOf(o).Elem()).Interface().(client.Object)
 	if err := w.client.Get(ctx, client.ObjectKeyFromObject(o), current); err != nil {
 		return false
 	}

@@ -26,14 +26,14 @@ func NotReady(r xpv2.ConditionReason, message string) xpv2.Condition {
 // Mark sets conditions for the current generation of the object.
 func Mark(mg Object, c ...xpv2.Condition) {
 	for i := range c {
-		c[i] = since(mg, c[i])
+		c[i] = keepTransitionTime(mg, c[i])
 	}
 	conditions.ObservedGenerationPropagationManager{}.For(mg).MarkConditions(c...)
 }
 
-// since returns the condition with the transition time that the object's condition has, if the
+// keepTransitionTime returns the condition with the transition time that the object's condition has, if the
 // status is the same. A change of the reason, the message or the generation is not a transition.
-func since(o resource.Conditioned, c xpv2.Condition) xpv2.Condition {
+func keepTransitionTime(o resource.Conditioned, c xpv2.Condition) xpv2.Condition {
 	if was := o.GetCondition(c.Type); was.Status == c.Status && !was.LastTransitionTime.IsZero() {
 		c.LastTransitionTime = was.LastTransitionTime
 	}
@@ -48,7 +48,7 @@ func SetProbeResult(pc resource.ProviderConfig, r xpv2.ConditionReason, message 
 		c.Status = corev1.ConditionTrue
 	}
 	c.ObservedGeneration = pc.GetGeneration()
-	pc.SetConditions(since(pc, c))
+	pc.SetConditions(keepTransitionTime(pc, c))
 	return c.Status == corev1.ConditionTrue
 }
 

@@ -25,8 +25,6 @@ type connector[T Object] struct {
 	managed.TypedExternalConnector[T]
 
 	orphaner *orphaner
-	// policies is true if the reconciler supports management policies.
-	policies bool
 }
 
 func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
@@ -38,13 +36,11 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		markUnknown(mg, err)
 		return nil, err
 	}
-	return &external[T]{TypedExternalClient: e, policies: c.policies}, nil
+	return &external[T]{TypedExternalClient: e}, nil
 }
 
 type external[T Object] struct {
 	managed.TypedExternalClient[T]
-
-	policies bool
 }
 
 // Observe sets Ready to Unknown if the external resource cannot be observed.
@@ -55,9 +51,9 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		return o, err
 	}
 	mg.SetObservedGeneration(mg.GetGeneration())
-	if !o.ResourceExists && !meta.WasDeleted(mg) && managed.NewManagementPoliciesResolver(e.policies, mg.GetManagementPolicies()).ShouldCreate() {
+	if !o.ResourceExists && !meta.WasDeleted(mg) && managed.NewManagementPoliciesResolver(true, mg.GetManagementPolicies()).ShouldCreate() {
 		// The runtime writes an annotation before it creates the external resource. That write
-		// includes the finalizer.
+		// then includes the finalizer, which saves one of four writes.
 		meta.AddFinalizer(mg, managed.FinalizerName)
 	}
 	return o, nil

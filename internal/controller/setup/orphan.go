@@ -1,7 +1,9 @@
 package setup
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"sync"
 	"time"
 
@@ -41,7 +43,7 @@ type orphaner struct {
 // orphan reports whether the object can be removed although its connector returned an error, and
 // records that.
 func (r *orphaner) orphan(ctx context.Context, mg Object, err error) bool {
-	if r == nil || !meta.WasDeleted(mg) || !connect.Gone(err, mg) {
+	if r == nil || !meta.WasDeleted(mg) || !connect.IsLocalConfigMissing(err, mg) {
 		return false
 	}
 	if terminating, err := owner.NamespaceTerminating(ctx, r.live, mg.GetNamespace()); err != nil || !terminating {
@@ -53,7 +55,7 @@ func (r *orphaner) orphan(ctx context.Context, mg Object, err error) bool {
 
 // ReportOrphaned records in the log, in a metric and in an event that an external resource is not deleted.
 func ReportOrphaned(mg Object, kind string, r event.Recorder, l logging.Logger, cause error) {
-	const message = "finalizer removed without deleting the external resource: its provider config or the Secret of that no longer exists"
+	const message = "finalizer removed without deleting the external resource: its provider config or the Secret of that config no longer exists"
 	l.Info(message, "namespace", mg.GetNamespace(), "name", mg.GetName(), "external-name", meta.GetExternalName(mg), "cause", cause.Error())
 	orphaned.WithLabelValues(kind).Inc()
 	r.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonOrphaned, Message: message + ": " + cause.Error()})
@@ -86,11 +88,7 @@ func (p *OutageTracker) GracePeriodExpired(server string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	for name, o := range p.outages {
-		if now.Sub(o.last) > outageMemory {
-			delete(p.outages, name)
-		}
-	}
+	maps.DeleteFunc(p.outages, func(_ string, o outage) bool { return now.Sub(o.last) > outageMemory })
 	o, ok := p.outages[server]
 	if !ok {
 		o.first = now
@@ -100,11 +98,7 @@ func (p *OutageTracker) GracePeriodExpired(server string) bool {
 		p.outages = map[string]outage{}
 	}
 	p.outages[server] = o
-	limit := p.GracePeriod
-	if limit == 0 {
-		limit = gracePeriod
-	}
-	return now.Sub(o.first) >= limit
+	return now.Sub(o.first) >= cmp.Or(p.GracePeriod, gracePeriod)
 }
 
 // Reset records that a server is reachable.

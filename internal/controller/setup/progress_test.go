@@ -115,7 +115,7 @@ func TestCreateWrites(t *testing.T) {
 			c := NewClient(kube)
 			r := withProgress(managed.NewReconciler(&fake.Manager{Client: c, Scheme: scheme(t)},
 				resource.ManagedKind(v1alpha1.BaoSecretGroupVersionKind),
-				managed.WithTypedExternalConnector[*v1alpha1.BaoSecret](&connector[*v1alpha1.BaoSecret]{policies: true,
+				managed.WithTypedExternalConnector[*v1alpha1.BaoSecret](&connector[*v1alpha1.BaoSecret]{
 					TypedExternalConnector: managed.TypedExternalConnectorFn[*v1alpha1.BaoSecret](
 						func(context.Context, *v1alpha1.BaoSecret) (managed.TypedExternalClient[*v1alpha1.BaoSecret], error) {
 							return inner, nil

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,7 +15,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/providerconfig"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"k8s.io/apimachinery/pkg/api/equality"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -41,21 +41,16 @@ const (
 	probeTimeout       = 20 * time.Second
 )
 
-// A ProviderConfigKind is one of the two kinds of provider config of a group.
-type ProviderConfigKind struct {
-	GVK schema.GroupVersionKind
-	// New returns an empty config, NewList an empty list of configs.
-	New     func() resource.ProviderConfig
-	NewList func() client.ObjectList
-	// Users are empty lists of the kinds of managed resources that can refer to the config.
-	Users []resource.ManagedList
-	// UserKinds are empty objects of the same kinds.
-	UserKinds []resource.ModernManaged
+// A ConfigGroup describes the ProviderConfig and the ClusterProviderConfig of an API group.
+type ConfigGroup struct {
+	GroupVersion schema.GroupVersion
+	// Users are the kinds of managed resources that can refer to a config.
+	Users []schema.GroupVersionKind
 	// Secrets returns the Secrets that the config refers to.
 	Secrets func(resource.ProviderConfig) []types.NamespacedName
 	// Version, when set, returns a value that changes when the server has to be probed again.
 	Version func(context.Context, resource.ProviderConfig) (string, error)
-	// Watch, when set, enqueues configs for such changes.
+	// Watch, when set, enqueues ProviderConfigs for such changes.
 	Watch func(*builder.Builder)
 	// Probe checks the server, sets the status of the config and reports whether the config is
 	// healthy.
@@ -66,27 +61,31 @@ type ProviderConfigKind struct {
 	Forget func(types.UID)
 }
 
-// ProviderConfig starts the controller of a kind of provider config. It counts the managed
-// resources that refer to a config, blocks the deletion of the config while there are any, and
-// probes the server at regular intervals and when the config or its Secrets change.
+// ProviderConfigs starts a controller for each kind of provider config of a group. The controller
+// counts the managed resources that refer to a config, and blocks its deletion while there are any.
+// It probes the server at regular intervals and when the config or its Secrets change.
 //
 // It counts managed resources instead of ProviderConfigUsages, which cannot be created in a
 // namespace that is being deleted.
-func ProviderConfig(mgr ctrl.Manager, o Options, k ProviderConfigKind) error {
-	r := &configReconciler{kube: mgr.GetClient(), live: mgr.GetAPIReader(), kind: k, secrets: o.Secrets, probed: map[types.UID]probe{}}
-	b := ctrl.NewControllerManagedBy(mgr).
-		Named(providerconfig.ControllerName(k.GVK.GroupKind().String())).
-		WithOptions(o.ForControllerRuntime()).
-		For(k.New(), builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, deletionPredicate())))
-	for _, user := range k.UserKinds {
-		b.Watches(user, handler.EnqueueRequestsFromMapFunc(r.configOfUser), builder.WithPredicates(usersChanged()))
-	}
-	WatchSecrets(r.configsOfSecret)(b)
-	if k.Watch != nil {
-		k.Watch(b)
-	}
-	if err := b.Complete(r); err != nil {
-		return fmt.Errorf("cannot set up controller of %s: %w", k.GVK.GroupKind(), err)
+func ProviderConfigs(mgr ctrl.Manager, o Options, g ConfigGroup) error {
+	for _, kind := range []string{connect.KindProviderConfig, connect.KindClusterProviderConfig} {
+		gvk := g.GroupVersion.WithKind(kind)
+		r := &configReconciler{kube: mgr.GetClient(), live: mgr.GetAPIReader(), gvk: gvk, group: g, secrets: o.Secrets, probed: map[types.UID]probe{}}
+		b := ctrl.NewControllerManagedBy(mgr).
+			Named(providerconfig.ControllerName(gvk.GroupKind().String())).
+			WithOptions(o.ForControllerRuntime()).
+			// The API server also increments the generation when it sets the deletion timestamp.
+			For(r.newObject(gvk), builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+		for _, user := range g.Users {
+			b.Watches(r.newObject(user), handler.EnqueueRequestsFromMapFunc(r.configOfUser), builder.WithPredicates(usersChanged()))
+		}
+		WatchSecrets(r.configsOfSecret)(b)
+		if g.Watch != nil && kind == connect.KindProviderConfig {
+			g.Watch(b)
+		}
+		if err := b.Complete(r); err != nil {
+			return fmt.Errorf("cannot set up controller of %s: %w", gvk.GroupKind(), err)
+		}
 	}
 	return nil
 }
@@ -101,17 +100,26 @@ type probe struct {
 type configReconciler struct {
 	kube    client.Client
 	live    client.Reader
-	kind    ProviderConfigKind
+	gvk     schema.GroupVersionKind
+	group   ConfigGroup
 	secrets *connect.Secrets
 
 	mu     sync.Mutex
 	probed map[types.UID]probe
 }
 
+func (r *configReconciler) newObject(gvk schema.GroupVersionKind) client.Object {
+	return resource.MustCreateObject(gvk, r.kube.Scheme()).(client.Object)
+}
+
+func (r *configReconciler) newList(item schema.GroupVersionKind) client.ObjectList {
+	return resource.MustCreateObject(item.GroupVersion().WithKind(item.Kind+"List"), r.kube.Scheme()).(client.ObjectList)
+}
+
 func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request) (res reconcile.Result, err error) {
 	defer func() { res, err = errors.SilentlyRequeueOnConflict(res, err) }()
 
-	pc := r.kind.New()
+	pc := r.newObject(r.gvk).(resource.ProviderConfig)
 	if err := r.kube.Get(ctx, req.NamespacedName, pc); err != nil {
 		return reconcile.Result{}, errors.Wrap(client.IgnoreNotFound(err), "cannot get provider config")
 	}
@@ -119,7 +127,7 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	was := pc.DeepCopyObject()
+	was := pc.DeepCopyObject().(client.Object)
 	pc.SetUsers(int64(len(users)))
 
 	if meta.WasDeleted(pc) {
@@ -128,12 +136,12 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 			return reconcile.Result{}, err
 		}
 		if !inUse {
-			return reconcile.Result{}, r.release(ctx, pc)
+			return reconcile.Result{}, r.finalize(ctx, pc)
 		}
 		c := providerconfig.Terminating().WithMessage(r.describe(users))
 		conditions.ObservedGenerationPropagationManager{}.For(pc).MarkConditions(c)
 		// Poll, because no watch reports that the namespace is deleted too.
-		return reconcile.Result{RequeueAfter: probeRetryInterval}, r.report(ctx, was, pc)
+		return reconcile.Result{RequeueAfter: probeRetryInterval}, r.updateStatus(ctx, was, pc)
 	}
 
 	if controllerutil.AddFinalizer(pc, configFinalizer) {
@@ -145,7 +153,7 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if err := r.report(ctx, was, pc); err != nil {
+	if err := r.updateStatus(ctx, was, pc); err != nil {
 		// Probe again, because the result is lost.
 		r.forget(pc)
 		return reconcile.Result{}, err
@@ -153,22 +161,18 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	return reconcile.Result{RequeueAfter: after}, nil
 }
 
-// report updates the status of a config if it has changed. Between probes the status comes from the
+// updateStatus writes the status if it has changed. Between probes the status comes from the
 // cache. So it is written with optimistic locking: otherwise a stale cache would revert the result
 // of the last probe.
-func (r *configReconciler) report(ctx context.Context, was runtime.Object, pc resource.ProviderConfig) error {
+func (r *configReconciler) updateStatus(ctx context.Context, was client.Object, pc resource.ProviderConfig) error {
 	before, _ := statusOf(was)
 	after, _ := statusOf(pc)
 	if equality.Semantic.DeepEqual(before.Interface(), after.Interface()) {
 		return nil
 	}
-	base, ok := was.(client.Object)
-	if !ok {
-		return errors.Errorf("%T is not an object", was)
-	}
 	// Adding the finalizer changed the resource version.
-	base.SetResourceVersion(pc.GetResourceVersion())
-	patch := client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})
+	was.SetResourceVersion(pc.GetResourceVersion())
+	patch := client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{})
 	return errors.Wrap(r.kube.Status().Patch(ctx, pc, patch), "cannot update status")
 }
 
@@ -189,7 +193,7 @@ func (r *configReconciler) probe(ctx context.Context, pc resource.ProviderConfig
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	now := probe{version: v, healthy: r.kind.Probe(ctx, pc), at: time.Now()}
+	now := probe{version: v, healthy: r.group.Probe(ctx, pc), at: time.Now()}
 
 	r.mu.Lock()
 	r.probed[pc.GetUID()] = now
@@ -198,46 +202,29 @@ func (r *configReconciler) probe(ctx context.Context, pc resource.ProviderConfig
 }
 
 func (r *configReconciler) interval(healthy bool) time.Duration {
-	switch {
-	case !healthy:
+	if !healthy {
 		return probeRetryInterval
-	case r.kind.Interval > 0:
-		return r.kind.Interval
-	default:
-		return probeInterval
 	}
+	return cmp.Or(r.group.Interval, probeInterval)
 }
 
+// version returns a string that changes when the server has to be probed again.
 func (r *configReconciler) version(ctx context.Context, pc resource.ProviderConfig) (string, error) {
-	v := []string{fmt.Sprint(pc.GetGeneration())}
-	for _, n := range r.kind.Secrets(pc) {
-		sv, err := r.secrets.Version(ctx, n)
-		if err != nil {
-			return "", err
-		}
-		v = append(v, sv)
+	v, err := r.secrets.ConfigVersion(ctx, pc, r.group.Secrets(pc)...)
+	if err != nil || r.group.Version == nil {
+		return v, err
 	}
-	if r.kind.Version != nil {
-		more, err := r.kind.Version(ctx, pc)
-		if err != nil {
-			return "", err
-		}
-		v = append(v, more)
-	}
-	return strings.Join(v, " "), nil
+	more, err := r.group.Version(ctx, pc)
+	return v + " " + more, err
 }
 
-func (r *configReconciler) release(ctx context.Context, pc resource.ProviderConfig) error {
-	r.kind.Forget(pc.GetUID())
+func (r *configReconciler) finalize(ctx context.Context, pc resource.ProviderConfig) error {
+	r.group.Forget(pc.GetUID())
 	r.forget(pc)
 	if !controllerutil.RemoveFinalizer(pc, configFinalizer) {
 		return nil
 	}
-	err := r.kube.Update(ctx, pc)
-	if kerrors.IsNotFound(err) {
-		return nil
-	}
-	return errors.Wrap(err, "cannot remove finalizer")
+	return errors.Wrap(client.IgnoreNotFound(r.kube.Update(ctx, pc)), "cannot remove finalizer")
 }
 
 // forget makes the next reconcile probe the server.
@@ -249,14 +236,14 @@ func (r *configReconciler) forget(pc resource.ProviderConfig) {
 
 // configsOfSecret returns the configs that refer to a Secret.
 func (r *configReconciler) configsOfSecret(ctx context.Context, secret client.Object) []reconcile.Request {
-	l := r.kind.NewList()
+	l := r.newList(r.gvk)
 	if err := r.kube.List(ctx, l); err != nil {
 		return nil
 	}
 	var rs []reconcile.Request
 	_ = apimeta.EachListItem(l, func(o runtime.Object) error {
 		pc, ok := o.(resource.ProviderConfig)
-		if ok && slices.Contains(r.kind.Secrets(pc), client.ObjectKeyFromObject(secret)) {
+		if ok && slices.Contains(r.group.Secrets(pc), client.ObjectKeyFromObject(secret)) {
 			rs = append(rs, Keys[client.Object](pc)...)
 		}
 		return nil
@@ -264,27 +251,12 @@ func (r *configReconciler) configsOfSecret(ctx context.Context, secret client.Ob
 	return rs
 }
 
-// deletionPredicate accepts the update that sets the deletion timestamp. It need not change the
-// generation.
-func deletionPredicate() predicate.Funcs {
-	return predicate.Funcs{
-		CreateFunc: func(event.CreateEvent) bool { return false },
-		DeleteFunc: func(event.DeleteEvent) bool { return false },
-		UpdateFunc: func(e event.UpdateEvent) bool {
-			return e.ObjectOld.GetDeletionTimestamp().IsZero() != e.ObjectNew.GetDeletionTimestamp().IsZero()
-		},
-	}
-}
-
 // users returns the managed resources that refer to the config.
 func (r *configReconciler) users(ctx context.Context, pc resource.ProviderConfig) ([]resource.Managed, error) {
-	key := connect.ConfigKey(r.kind.GVK.Kind, pc.GetNamespace(), pc.GetName())
+	key := connect.ConfigKey(r.gvk.Kind, pc.GetNamespace(), pc.GetName())
 	var users []resource.Managed
-	for _, u := range r.kind.Users {
-		l, ok := u.DeepCopyObject().(resource.ManagedList)
-		if !ok {
-			return nil, errors.Errorf("%T is not a list of managed resources", u)
-		}
+	for _, u := range r.group.Users {
+		l := r.newList(u).(resource.ManagedList)
 		if err := r.kube.List(ctx, l, client.MatchingFields{connect.IndexConfig: key}); err != nil {
 			return nil, errors.Wrap(err, "cannot list users of provider config")
 		}
@@ -330,7 +302,7 @@ func (r *configReconciler) inUse(ctx context.Context, pc resource.ProviderConfig
 // configOfUser returns the config of this kind that a managed resource refers to.
 func (r *configReconciler) configOfUser(_ context.Context, o client.Object) []reconcile.Request {
 	kind, n, ok := connect.ConfigRef(o)
-	if !ok || kind != r.kind.GVK.Kind {
+	if !ok || kind != r.gvk.Kind {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: n}}

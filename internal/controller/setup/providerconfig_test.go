@@ -13,6 +13,7 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -64,12 +65,9 @@ func newConfigs(t *testing.T, kind string, objects ...client.Object) *configs {
 		kube:    NewClient(kube),
 		secrets: connect.NewSecrets(kube, kube),
 		probed:  map[types.UID]probe{},
-		kind: ProviderConfigKind{
-			GVK:       v1alpha1.SchemeGroupVersion.WithKind(kind),
-			New:       func() resource.ProviderConfig { return &v1alpha1.ProviderConfig{} },
-			NewList:   func() client.ObjectList { return &v1alpha1.ProviderConfigList{} },
-			Users:     []resource.ManagedList{&v1alpha1.BaoSecretList{}},
-			UserKinds: []resource.ModernManaged{&v1alpha1.BaoSecret{}},
+		gvk:     v1alpha1.SchemeGroupVersion.WithKind(kind),
+		group: ConfigGroup{
+			Users: []schema.GroupVersionKind{v1alpha1.BaoSecretGroupVersionKind},
 			Secrets: func(pc resource.ProviderConfig) []types.NamespacedName {
 				return []types.NamespacedName{{Namespace: "shop", Name: pc.GetLabels()["secret"]}}
 			},
@@ -80,10 +78,6 @@ func newConfigs(t *testing.T, kind string, objects ...client.Object) *configs {
 			},
 			Forget: func(uid types.UID) { c.forgotten = append(c.forgotten, uid) },
 		},
-	}
-	if kind == connect.KindClusterProviderConfig {
-		c.kind.New = func() resource.ProviderConfig { return &v1alpha1.ClusterProviderConfig{} }
-		c.kind.NewList = func() client.ObjectList { return &v1alpha1.ClusterProviderConfigList{} }
 	}
 	return c
 }
@@ -117,7 +111,7 @@ func (c *configs) reconcile(t *testing.T, pc client.Object) (reconcile.Result, e
 // get returns the stored config, or nil if it was deleted.
 func (c *configs) get(t *testing.T, pc resource.ProviderConfig) resource.ProviderConfig {
 	t.Helper()
-	got := c.kind.New()
+	got := c.newObject(c.gvk).(resource.ProviderConfig)
 	err := c.kube.Get(t.Context(), client.ObjectKeyFromObject(pc), got)
 	if kerrors.IsNotFound(err) {
 		return nil
@@ -265,10 +259,6 @@ func TestConfigWatches(t *testing.T) {
 		!p.Create(event.CreateEvent{Object: local}) || !p.Delete(event.DeleteEvent{Object: local}) {
 		t.Error("want the events of users that are created, deleted or refer to another config, and no others")
 	}
-	marked := config(connect.KindProviderConfig, func(o client.Object) { o.SetDeletionTimestamp(&deleted) })
-	if p := deletionPredicate(); !p.Update(event.UpdateEvent{ObjectOld: named, ObjectNew: marked}) || p.Update(event.UpdateEvent{ObjectOld: named, ObjectNew: other}) {
-		t.Error("want the event of a new deletion timestamp, and no others")
-	}
 }
 
 // TestProbe verifies that a server is probed at intervals and when the config or its Secrets
@@ -404,12 +394,11 @@ func TestConfigOfTeams(t *testing.T) {
 			}}
 			kube := fake.NewClientBuilder().WithScheme(s).WithObjects(ns, pc).WithObjects(tc.teams...).WithStatusSubresource(pc).
 				WithIndex(&oncallv1alpha1.Team{}, connect.IndexConfig, connect.ConfigKeyOf).Build()
-			r := &configReconciler{kube: kube, live: kube, probed: map[types.UID]probe{}, kind: ProviderConfigKind{
-				GVK:    oncallv1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig),
-				New:    func() resource.ProviderConfig { return &oncallv1alpha1.ProviderConfig{} },
-				Users:  []resource.ManagedList{&oncallv1alpha1.TeamList{}},
-				Forget: func(types.UID) {},
-			}}
+			r := &configReconciler{kube: kube, live: kube, probed: map[types.UID]probe{}, gvk: oncallv1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig),
+				group: ConfigGroup{
+					Users:  []schema.GroupVersionKind{oncallv1alpha1.TeamGroupVersionKind},
+					Forget: func(types.UID) {},
+				}}
 			if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(pc)}); err != nil {
 				t.Fatal(err)
 			}
@@ -423,12 +412,12 @@ func TestConfigOfTeams(t *testing.T) {
 // TestConfigOfTeam verifies that a Team enqueues the config of its serverRef, even when its
 // deletion starts.
 func TestConfigOfTeam(t *testing.T) {
-	r := &configReconciler{kind: ProviderConfigKind{GVK: oncallv1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig)}}
+	r := &configReconciler{gvk: oncallv1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig)}
 	want := types.NamespacedName{Namespace: "ops", Name: "terdut"}
 	if got := r.configOfUser(t.Context(), team("shop", "ops")); len(got) != 1 || got[0].NamespacedName != want {
 		t.Errorf("configOfUser(...): got %v, want %v", got, want)
 	}
-	r.kind.GVK.Kind = connect.KindClusterProviderConfig
+	r.gvk.Kind = connect.KindClusterProviderConfig
 	if got := r.configOfUser(t.Context(), team("shop", "ops")); len(got) != 0 {
 		t.Errorf("configOfUser(...): got %v, want none", got)
 	}

@@ -1,6 +1,10 @@
 // Package setup creates the controllers of managed resources and provider configs. It contains what
 // all kinds have in common: options, logging, events, metrics, rate limits, conditions and the
 // handling of provider configs.
+//
+// Each write of a composed resource makes Crossplane reconcile its composite resource. So this package
+// saves writes of crossplane-runtime's reconciler: a creation takes three writes instead of five, and
+// a poll takes none instead of one. See NewClient, progress and TestCreateWrites.
 package setup
 
 import (
@@ -83,12 +87,10 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 	name := managed.ControllerName(k.GVK.GroupKind().String())
 	log := o.Logger.WithValues("controller", name)
 	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(name), append(slices.Clone(o.EventFilterFunctions), repeatedDeletion)...)
-	policies := o.Features.Enabled(feature.EnableBetaManagementPolicies)
 	opts := []managed.ReconcilerOption{
 		managed.WithTypedExternalConnector[T](&connector[T]{
 			TypedExternalConnector: k.Connector,
 			orphaner:               &orphaner{live: mgr.GetAPIReader(), kind: k.GVK.Kind, recorder: recorder, log: log},
-			policies:               policies,
 		}),
 		// The default initializer sets the external name to the object's name. Connectors set it
 		// here.
@@ -113,7 +115,7 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 			return interval
 		}))
 	}
-	if policies {
+	if o.Features.Enabled(feature.EnableBetaManagementPolicies) {
 		opts = append(opts, managed.WithManagementPolicies())
 	}
 	if o.MetricOptions != nil && o.MetricOptions.MRMetrics != nil {

@@ -85,9 +85,9 @@ func New(t *testing.T) *World {
 	b := fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(tracker).
 		WithStatusSubresource(&v1alpha1.Bootstrap{}, &v1alpha1.Team{}, &v1alpha1.ProviderConfig{}).
 		WithIndex(&v1alpha1.Team{}, connect.IndexConfig, connect.ConfigKeyOf).
-		WithIndex(&v1alpha1.ProviderConfig{}, index.ConfigByBootstrap, index.BootstrapOf).
-		WithIndex(&v1alpha1.Bootstrap{}, index.BootstrapBySecret, index.AdminKeySecretOf).
-		WithIndex(&v1alpha1.Integration{}, index.IntegrationBySecret, index.SecretNameOf)
+		WithIndex(&v1alpha1.ProviderConfig{}, index.ConfigByBootstrap, index.Of(&v1alpha1.ProviderConfig{})[index.ConfigByBootstrap]).
+		WithIndex(&v1alpha1.Bootstrap{}, index.BootstrapBySecret, index.Of(&v1alpha1.Bootstrap{})[index.BootstrapBySecret]).
+		WithIndex(&v1alpha1.Integration{}, index.IntegrationBySecret, index.Of(&v1alpha1.Integration{})[index.IntegrationBySecret])
 	for _, o := range []client.Object{&v1alpha1.EscalationPolicy{}, &v1alpha1.DeadmanSwitch{}, &v1alpha1.Integration{}} {
 		b = b.WithStatusSubresource(o).WithIndex(o, index.ChildByTeam, index.TeamNameOf)
 	}

@@ -16,7 +16,7 @@ import (
 // reason for lost data.
 func LostData(kube client.Reader, kind string, list resource.ManagedList, reason xpv2.ConditionReason) prometheus.Collector {
 	return Count(kube, prometheus.GaugeOpts{
-		Name: "terdut_data_lost", Help: "Objects whose database or record has disappeared.", ConstLabels: prometheus.Labels{"kind": kind},
+		Name: "terdut_data_lost", Help: "Objects whose database or KV secret has disappeared.", ConstLabels: prometheus.Labels{"kind": kind},
 	}, list, func(mg resource.Managed) bool { return mg.GetCondition(xpv2.TypeReady).Reason == reason })
 }
 
