@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,72 +11,41 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 )
 
-// A field has the path of a field, and its row in the reference.
-type field struct{ path, row string }
+// A field is a row in the reference.
+type field struct{ Path, Type, Default, Limits, Description string }
 
-// A walker collects the fields of an object.
-type walker struct {
-	// conditions is a link to the documentation of the conditions.
-	conditions string
-	// skip has the paths of fields that are left out.
-	skip   []string
-	fields []field
-}
+// within reports whether the field is at a path or below it.
+func (f field) within(path string) bool { return strings.HasPrefix(f.Path+".", path+".") }
 
-func (w *walker) add(path, format string, args ...any) {
-	w.fields = append(w.fields, field{path, fmt.Sprintf(format, args...)})
-}
-
-// object adds the fields of an object, required fields first.
-func (w *walker) object(path string, s *extv1.JSONSchemaProps) {
-	rank := func(name string) int {
-		if slices.Contains(s.Required, name) {
-			return 0
-		}
-		return 1
-	}
-	names := slices.SortedFunc(maps.Keys(s.Properties), func(a, b string) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a, b))
-	})
-	for _, name := range names {
-		if p := s.Properties[name]; !slices.Contains(w.skip, path+"."+name) {
-			w.field(path+"."+name, &p, rank(name) == 0)
-		}
-	}
-}
-
-// field adds a field, and its own fields.
-func (w *walker) field(path string, s *extv1.JSONSchemaProps, required bool) {
-	if path == "status.conditions" {
-		w.add(path, "| `%s` | list of conditions | | | See [conditions and reasons](%s). |\n", path, w.conditions)
-		return
-	}
-	value := ""
+// fieldsOf returns the fields of an object, or of the elements of a list or map. Required fields come
+// first, and each field is followed by its nested fields.
+func fieldsOf(path string, s *extv1.JSONSchemaProps) []field {
 	switch {
-	case s.Default != nil:
-		value = code(compact(s.Default.Raw))
-	case required:
-		value = "required"
-	}
-	description := s.Description
-	if in := inner(s); description == "" && in != nil {
-		description = in.Description
-	}
-	w.add(path, "| `%s` | %s | %s | %s | %s |\n", path, typeOf(s), value, strings.Join(limits(s), "; "), cell(description))
-	w.inside(path, s)
-}
-
-// inside adds the fields of an object, or of the elements of a list or map.
-func (w *walker) inside(path string, s *extv1.JSONSchemaProps) {
-	switch in := inner(s); {
-	case isLabelSelector(s):
-	case in == nil:
-		w.object(path, s)
+	case isLabelSelector(s), path == "status.conditions":
+		return nil
 	case s.Items != nil:
-		w.inside(path+"[]", in)
-	default:
-		w.inside(path+"{}", in)
+		return fieldsOf(path+"[]", inner(s))
+	case inner(s) != nil:
+		return fieldsOf(path+"{}", inner(s))
 	}
+	var required, optional []field
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		p := new(s.Properties[name])
+		f := field{Path: path + "." + name, Type: typeOf(p), Limits: strings.Join(limits(p), "; "), Description: p.Description}
+		if p.Default != nil {
+			f.Default = code(string(p.Default.Raw))
+		}
+		if in := inner(p); in != nil {
+			f.Description = cmp.Or(f.Description, in.Description)
+		}
+		if slices.Contains(s.Required, name) {
+			f.Default = cmp.Or(f.Default, "required")
+			required = slices.Concat(required, []field{f}, fieldsOf(f.Path, p))
+		} else {
+			optional = slices.Concat(optional, []field{f}, fieldsOf(f.Path, p))
+		}
+	}
+	return append(required, optional...)
 }
 
 // isLabelSelector reports whether a field has the type LabelSelector of Kubernetes, whose
@@ -113,7 +80,7 @@ func limits(s *extv1.JSONSchemaProps) []string {
 	if len(s.Enum) > 0 {
 		values := make([]string, 0, len(s.Enum))
 		for _, e := range s.Enum {
-			values = append(values, code(strings.Trim(compact(e.Raw), `"`)))
+			values = append(values, code(strings.Trim(string(e.Raw), `"`)))
 		}
 		add("%s", strings.Join(values, ", "))
 	}
@@ -130,7 +97,7 @@ func limits(s *extv1.JSONSchemaProps) []string {
 	if s.XListType != nil && *s.XListType == "set" {
 		add("no duplicates")
 	}
-	out = append(out, rules(s)...)
+	out = append(out, rules(s.XValidations)...)
 	if in := inner(s); in != nil {
 		for _, l := range limits(in) {
 			add("each: %s", l)
@@ -166,26 +133,13 @@ func bounds[T int64 | float64](add func(string, ...any), unit string, minimum, m
 	}
 }
 
-// rules returns the error messages of the validation rules.
-func rules(s *extv1.JSONSchemaProps) []string {
-	out := make([]string, 0, len(s.XValidations))
-	for _, v := range s.XValidations {
-		if v.Message == "" {
-			out = append(out, code(v.Rule))
-			continue
-		}
-		out = append(out, cell(v.Message))
+// rules returns the error messages of validation rules.
+func rules(validations extv1.ValidationRules) []string {
+	out := make([]string, len(validations))
+	for i, v := range validations {
+		out[i] = cmp.Or(cell(v.Message), code(v.Rule))
 	}
 	return out
-}
-
-// compact returns JSON without white space.
-func compact(raw []byte) string {
-	b := bytes.Buffer{}
-	if err := json.Compact(&b, raw); err != nil {
-		return string(raw)
-	}
-	return b.String()
 }
 
 // code returns s as code for a table cell.

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -31,9 +30,6 @@ var reasons = map[string]string{
 	"ClusterProviderConfig": "../operations.md#provider-configs",
 }
 
-// standard fields of all Kubernetes kinds.
-var standard = []string{"apiVersion", "kind", "metadata"}
-
 // inherited are the fields that Crossplane adds to all managed resources. The index describes them
 // once.
 var inherited = []string{
@@ -41,128 +37,66 @@ var inherited = []string{
 	"status.lastHandledReconcileAt", "status.observedGeneration",
 }
 
-// markdown returns the section of a kind. If the kind has conditions, it must be in reasons. If there
-// is a similar kind, the section only has the differences.
-func (k kind) markdown(similar *kind) (string, error) {
-	b := strings.Builder{}
-	for i := range k.Spec.Versions {
-		v := &k.Spec.Versions[i]
-		if v.Schema == nil || v.Schema.OpenAPIV3Schema == nil {
-			continue
-		}
-		s := v.Schema.OpenAPIV3Schema
-		_, conditions := s.Properties["status"].Properties["conditions"]
-		link := reasons[k.Spec.Names.Kind]
-		if conditions && link == "" {
-			return "", fmt.Errorf("cannot link the conditions of %s: add the kind to reasons in kind.go", k.Spec.Names.Kind)
-		}
-		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n", k.Spec.Names.Kind, paragraph(s.Description))
-		fmt.Fprintf(&b, "`apiVersion: %s/%s`, %s. %s\n", k.Spec.Group, v.Name, strings.ToLower(string(k.Spec.Scope)), k.commands(v))
-		if r := rules(s); len(r) > 0 {
-			fmt.Fprintf(&b, "\nRules for the object: %s.\n", strings.Join(r, "; "))
-		}
-		if managed(s) {
-			b.WriteString("\nIt also has the [fields of all managed resources](README.md#fields-of-all-managed-resources).\n")
-		}
-		fields := k.fields(i)
-		if similar != nil {
-			var missing []string
-			fields, missing = differences(fields, similar.fields(i))
-			name := similar.Spec.Names.Kind
-			fmt.Fprintf(&b, "\nIt has the fields of a [%s](#%s), except %s. The tables have the fields that differ.\n", name, strings.ToLower(name), strings.Join(missing, ", "))
-		}
-		for _, part := range slices.Sorted(maps.Keys(s.Properties)) {
-			rows := strings.Builder{}
-			for _, f := range fields {
-				if f.path == part || strings.HasPrefix(f.path, part+".") {
-					rows.WriteString(f.row)
-				}
-			}
-			if rows.Len() == 0 {
-				continue
-			}
-			fmt.Fprintf(&b, "\n### %s: %s\n\n", k.Spec.Names.Kind, part)
-			p := s.Properties[part]
-			if r := rules(&p); len(r) > 0 {
-				fmt.Fprintf(&b, "Rules for `%s`: %s.\n\n", part, strings.Join(r, "; "))
-			}
-			b.WriteString("| field | type | default | limits | description |\n| --- | --- | --- | --- | --- |\n")
-			b.WriteString(rows.String())
-		}
-		if link != "" && !conditions {
-			fmt.Fprintf(&b, "\nCrossplane adds `spec.crossplane` and `status.conditions`: see [conditions and reasons](%s).\n", link)
-		}
-	}
-	return b.String(), nil
+// A kind is the input of the templates.
+type kind struct {
+	extv1.CustomResourceDefinition
+
+	Version *extv1.CustomResourceDefinitionVersion
+	Schema  *extv1.JSONSchemaProps
+	// Similar is the ClusterProviderConfig of a ProviderConfig. The page has only the differences.
+	Similar *kind
 }
 
-// managed reports whether a schema belongs to a managed resource.
-func managed(s *extv1.JSONSchemaProps) bool {
-	_, ok := s.Properties["spec"].Properties["forProvider"]
+// Name returns the name of the kind.
+func (k *kind) Name() string { return k.Spec.Names.Kind }
+
+// Page returns the file name of the page with the kind: the first label of the API group.
+func (k *kind) Page() string { return strings.Split(k.Spec.Group, ".")[0] + ".md" }
+
+// Managed reports whether the kind is a managed resource.
+func (k *kind) Managed() bool {
+	_, ok := k.Schema.Properties["spec"].Properties["forProvider"]
 	return ok
 }
 
-// fields returns the fields of a version, without those that are described elsewhere.
-func (k kind) fields(version int) []field {
-	s := k.Spec.Versions[version].Schema.OpenAPIV3Schema
-	w := walker{conditions: reasons[k.Spec.Names.Kind]}
-	if managed(s) {
-		w.skip = inherited
+// Reasons returns the link to the documentation of the conditions.
+func (k *kind) Reasons() (string, error) {
+	if link, ok := reasons[k.Name()]; ok {
+		return link, nil
 	}
-	for _, part := range slices.Sorted(maps.Keys(s.Properties)) {
-		if !slices.Contains(standard, part) {
-			p := s.Properties[part]
-			w.object(part, &p)
-		}
-	}
-	return w.fields
+	return "", fmt.Errorf("cannot link the conditions of %s: add the kind to reasons in kind.go", k.Name())
 }
 
-// differences returns the fields that the other kind does not have in the same form, and the paths of
-// those that only the other kind has. If an object is missing, its own fields are not listed.
-func differences(fields, other []field) (differ []field, missing []string) {
-	paths := map[string]bool{}
-	for _, f := range fields {
-		paths[f.path] = true
-		if !slices.Contains(other, f) {
-			differ = append(differ, f)
-		}
+// Fields returns the fields of a section, such as spec, without those that are described elsewhere.
+func (k *kind) Fields(section string) []field {
+	var similar []field
+	if k.Similar != nil {
+		similar = k.Similar.Fields(section)
 	}
-	last := ""
-	for _, f := range other {
-		if paths[f.path] || last != "" && strings.HasPrefix(f.path, last+".") {
-			continue
-		}
-		last = f.path
-		missing = append(missing, code(f.path))
-	}
-	return differ, missing
+	return slices.DeleteFunc(fieldsOf(section, new(k.Schema.Properties[section])), func(f field) bool {
+		return section == "metadata" || slices.Contains(similar, f) || k.Managed() && slices.ContainsFunc(inherited, f.within)
+	})
 }
 
-// commands describes the names and columns of the kind in kubectl.
-func (k kind) commands(v *extv1.CustomResourceDefinitionVersion) string {
-	n := k.Spec.Names
-	names := make([]string, 0, 1+len(n.ShortNames))
-	for _, s := range append([]string{n.Plural}, n.ShortNames...) {
-		names = append(names, "`"+s+"`")
-	}
-	out := "kubectl names: " + strings.Join(names, ", ")
-	if len(n.Categories) > 0 {
-		out += ", categories `" + strings.Join(n.Categories, "`, `") + "`"
-	}
-	var columns, wide []string
-	for _, c := range v.AdditionalPrinterColumns {
-		if c.Priority > 0 {
-			wide = append(wide, c.Name)
-			continue
+// Missing returns the paths in the spec that only the similar kind has, without their nested fields.
+func (k *kind) Missing() []string {
+	var missing []string
+	own := fieldsOf("spec", new(k.Schema.Properties["spec"]))
+	for _, f := range k.Similar.Fields("spec") {
+		if !slices.ContainsFunc(own, func(o field) bool { return o.Path == f.Path }) && !slices.ContainsFunc(missing, f.within) {
+			missing = append(missing, f.Path)
 		}
-		columns = append(columns, c.Name)
 	}
-	if len(columns) > 0 {
-		out += "; columns " + strings.Join(columns, ", ")
+	return missing
+}
+
+// Columns returns the default columns of kubectl get, or those that -o wide adds.
+func (k *kind) Columns(wide bool) []string {
+	var names []string
+	for _, c := range k.Version.AdditionalPrinterColumns {
+		if wide == (c.Priority > 0) {
+			names = append(names, c.Name)
+		}
 	}
-	if len(wide) > 0 {
-		out += "; with `-o wide` also " + strings.Join(wide, ", ")
-	}
-	return out + "."
+	return names
 }

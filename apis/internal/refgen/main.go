@@ -5,17 +5,26 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
+	"embed"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"text/template"
 
 	"github.com/alecthomas/kong"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 )
+
+//go:embed *.md.tmpl
+var templateFiles embed.FS
+
+var templates = template.Must(template.New("").Funcs(template.FuncMap{
+	"lower": strings.ToLower, "join": strings.Join, "cell": cell, "paragraph": paragraph, "rules": rules,
+}).ParseFS(templateFiles, "*.md.tmpl"))
 
 // CLI of this program.
 type CLI struct {
@@ -32,41 +41,35 @@ func (c *CLI) Run() error {
 	if err := os.MkdirAll(c.Output, 0o755); err != nil {
 		return fmt.Errorf("cannot create output directory: %w", err)
 	}
-	pages := map[string]string{"README.md": index(kinds)}
+	pages := map[string][]*kind{}
 	for _, k := range kinds {
-		// A ProviderConfig has most fields of a ClusterProviderConfig.
-		var similar *kind
-		if i := slices.IndexFunc(kinds, func(o kind) bool {
-			return o.Spec.Group == k.Spec.Group && o.Spec.Names.Kind == "Cluster"+k.Spec.Names.Kind
-		}); i >= 0 {
-			similar = &kinds[i]
+		pages[k.Page()] = append(pages[k.Page()], k)
+		if i := slices.IndexFunc(kinds, func(o *kind) bool { return o.Spec.Group == k.Spec.Group && o.Name() == "Cluster"+k.Name() }); i >= 0 {
+			k.Similar = kinds[i]
 		}
-		section, err := k.markdown(similar)
-		if err != nil {
+	}
+	for page, group := range pages {
+		if err := c.write(page, "group.md.tmpl", group); err != nil {
 			return err
 		}
-		if pages[k.page()] == "" {
-			pages[k.page()] = heading(k.Spec.Group)
-		}
-		pages[k.page()] += section
 	}
-	for name, text := range pages {
-		if err := os.WriteFile(filepath.Join(c.Output, name), []byte(text), 0o644); err != nil {
-			return fmt.Errorf("cannot write page: %w", err)
-		}
+	return c.write("README.md", "index.md.tmpl", kinds)
+}
+
+func (c *CLI) write(page, templateName string, kinds []*kind) error {
+	var b bytes.Buffer
+	if err := templates.ExecuteTemplate(&b, templateName, kinds); err != nil {
+		return fmt.Errorf("cannot generate %s: %w", page, err)
 	}
-	return nil
+	return os.WriteFile(filepath.Join(c.Output, page), b.Bytes(), 0o644)
 }
 
 // read returns the definitions in folders: composite resources first, then sorted by group and kind.
-func read(folders []string) ([]kind, error) {
-	var kinds []kind
+func read(folders []string) ([]*kind, error) {
+	var kinds []*kind
 	for _, folder := range folders {
 		files, err := filepath.Glob(filepath.Join(folder, "*.yaml"))
-		if err != nil {
-			return nil, fmt.Errorf("cannot list definitions: %w", err)
-		}
-		if len(files) == 0 {
+		if err != nil || len(files) == 0 {
 			return nil, fmt.Errorf("found no definitions in %s", folder)
 		}
 		for _, f := range files {
@@ -74,81 +77,27 @@ func read(folders []string) ([]kind, error) {
 			if err != nil {
 				return nil, fmt.Errorf("cannot read definition: %w", err)
 			}
-			k := kind{}
+			k := &kind{}
 			if err := yaml.Unmarshal(data, &k.CustomResourceDefinition); err != nil {
 				return nil, fmt.Errorf("cannot parse %s: %w", f, err)
 			}
+			if len(k.Spec.Versions) != 1 {
+				return nil, fmt.Errorf("%s must have exactly one version", f)
+			}
+			k.Version, k.Schema = &k.Spec.Versions[0], k.Spec.Versions[0].Schema.OpenAPIV3Schema
 			kinds = append(kinds, k)
 		}
 	}
-	slices.SortFunc(kinds, func(a, b kind) int {
+	slices.SortFunc(kinds, func(a, b *kind) int {
 		return cmp.Or(cmp.Compare(a.Spec.Group, b.Spec.Group), cmp.Compare(a.Spec.Names.Kind, b.Spec.Names.Kind))
 	})
-	slices.SortStableFunc(kinds, func(a, b kind) int {
+	slices.SortStableFunc(kinds, func(a, b *kind) int {
 		return cmp.Compare(strings.Count(a.Spec.Group, "."), strings.Count(b.Spec.Group, "."))
 	})
 	return kinds, nil
 }
 
-// notice is the first line of each page.
-const notice = "<!-- Generated from the Go types in apis; run make generate instead of editing it. -->\n\n"
-
-func heading(group string) string {
-	return notice + "# " + group + "\n\n" +
-		"All kinds and fields of this API group.\n"
-}
-
-func index(kinds []kind) string {
-	b := strings.Builder{}
-	b.WriteString(notice + `# API reference
-
-All kinds and fields, with their types, defaults and validation rules. ` + "`kubectl explain`" + ` shows the same descriptions.
-
-For examples and explanations, see [Tenant](../tenant.md), [TerdutServer](../terdutserver.md), [SecretContract](../secretcontract.md),
-[provider configs](../install.md#6-clusterproviderconfigs), and [conditions and reasons](../operations.md).
-
-| kind | group | scope | description |
-| --- | --- | --- | --- |
-`)
-	for _, k := range kinds {
-		fmt.Fprintf(&b, "| [%s](%s#%s) | `%s` | %s | %s |\n", k.Spec.Names.Kind, k.page(), strings.ToLower(k.Spec.Names.Kind), k.Spec.Group, k.Spec.Scope, cell(k.description()))
-	}
-	b.WriteString(`
-## Fields of all managed resources
-
-Crossplane defines these fields for all kinds with ` + "`spec.forProvider`" + `:
-
-| field | default | description |
-| --- | --- | --- |
-| ` + "`spec.managementPolicies`" + ` | ` + "`[\"*\"]`" + ` | What the provider can do with the external resource: ` + "`Observe`, `Create`, `Update`, `Delete`, `LateInitialize`" + ` or all (` + "`*`" + `). |
-| ` + "`spec.initProvider`" + ` | none | Only kinds of ` + "`access.openbao.terdut.ryuvia.com`" + `: values for fields that ` + "`spec.forProvider`" + ` does not set. |
-| ` + "`spec.providerConfigRef`" + ` | ClusterProviderConfig ` + "`default`" + ` | Kind and name of the provider config. |
-| ` + "`spec.writeConnectionSecretToRef.name`" + ` | none | Secret for connection details. They never contain a password. |
-| ` + "`status.observedGeneration`" + ` | | Generation of the spec that was last reconciled. |
-| ` + "`status.lastHandledReconcileAt`" + ` | | Last value of the annotation ` + "`crossplane.io/reconcile-requested-at`" + ` that was handled. |
-`)
-	return b.String()
-}
-
 func main() {
 	ctx := kong.Parse(&CLI{}, kong.Description("Generates the API reference."))
 	ctx.FatalIfErrorf(ctx.Run())
-}
-
-// A kind is a kind of the API, from its definition.
-type kind struct{ extv1.CustomResourceDefinition }
-
-// page returns the file name of the page with the kind: the first part of the API group.
-func (k kind) page() string {
-	first, _, _ := strings.Cut(k.Spec.Group, ".")
-	return first + ".md"
-}
-
-func (k kind) description() string {
-	for i := range k.Spec.Versions {
-		if s := k.Spec.Versions[i].Schema; s != nil {
-			return s.OpenAPIV3Schema.Description
-		}
-	}
-	return ""
 }

@@ -124,7 +124,11 @@ func TestConditions(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			out := t.TempDir()
-			in := write(t, strings.NewReplacer("kind: Widget", "kind: "+tc.kind, "ready: {type: boolean}", tc.status).Replace(widget))
+			definition := widget
+			if tc.kind == "Tenant" {
+				definition = strings.Replace(widget, "CustomResource", "CompositeResource", 1)
+			}
+			in := write(t, strings.NewReplacer("kind: Widget", "kind: "+tc.kind, "ready: {type: boolean}", tc.status).Replace(definition))
 			err := (&CLI{Output: out, From: []string{in}}).Run()
 			if tc.want == "" {
 				if err == nil {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/alecthomas/kong"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 )
 
@@ -21,54 +21,51 @@ type CLI struct {
 	Compositions string `help:"Directory with the Compositions of namespaced composite resources, to convert them for claims." type:"existingdir"`
 }
 
-// Run converts all definitions.
+// Run converts all definitions and Compositions.
 func (c *CLI) Run() error {
-	files, err := filepath.Glob(filepath.Join(c.CRDs, "*.yaml"))
-	if err != nil {
-		return fmt.Errorf("cannot list definitions: %w", err)
-	}
-	if len(files) == 0 {
-		return fmt.Errorf("found no definitions in %s", c.CRDs)
-	}
-	if err := os.MkdirAll(filepath.Join(c.Output, "definitions"), 0o755); err != nil {
-		return fmt.Errorf("cannot create output directory: %w", err)
-	}
-	for _, f := range files {
-		if err := c.convert(f); err != nil {
-			return fmt.Errorf("cannot convert %s: %w", f, err)
-		}
-	}
-	return c.compositions()
-}
-
-func (c *CLI) convert(file string) error {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
-	crd := &extv1.CustomResourceDefinition{}
-	if err := yaml.UnmarshalStrict(data, crd); err != nil {
-		return err
-	}
 	define := Namespaced
 	if c.Claims {
 		define = Claims
 	}
-	xrd, err := define(crd)
-	if err != nil {
+	if err := convert(c.CRDs, filepath.Join(c.Output, "definitions"), "the Go types in apis", define); err != nil || c.Compositions == "" {
 		return err
 	}
-	return write(filepath.Join(c.Output, "definitions", crd.Spec.Names.Plural+".yaml"), "the Go types in apis", xrd)
+	return convert(c.Compositions, filepath.Join(c.Output, "compositions"), "package/configuration", compositionForClaims)
 }
 
-// write writes a definition to a file, with a comment about its source.
-func write(path, source string, d *Definition) error {
-	out, err := yaml.Marshal(d)
-	if err != nil {
+// convert converts each manifest in a directory. The results have a comment that names their source.
+func convert[T any](from, to, source string, define func(*T) (*Definition, error)) error {
+	files, err := filepath.Glob(filepath.Join(from, "*.yaml"))
+	if err != nil || len(files) == 0 {
+		return fmt.Errorf("found no manifests in %s", from)
+	}
+	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
 	}
-	header := fmt.Sprintf("# Generated from %s; run make generate instead of editing it.\n", source)
-	return os.WriteFile(path, append([]byte(header), out...), 0o644)
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		in := new(T)
+		if err := yaml.UnmarshalStrict(data, in); err != nil {
+			return fmt.Errorf("cannot parse %s: %w", file, err)
+		}
+		out, err := define(in)
+		if err != nil {
+			return fmt.Errorf("cannot convert %s: %w", file, err)
+		}
+		if data, err = yaml.Marshal(out); err != nil {
+			return err
+		}
+		data = fmt.Appendf(nil, "# Generated from %s; run make generate instead of editing it.\n%s", source, data)
+		// controller-gen names its files GROUP_PLURAL.yaml.
+		name := strings.TrimPrefix(filepath.Base(file), "terdut.ryuvia.com_")
+		if err := os.WriteFile(filepath.Join(to, name), data, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func main() {

@@ -36,37 +36,21 @@ const kind = "CompositeResourceDefinition"
 // Namespaced returns the definition of a namespaced composite resource. Its default Composition has
 // the same name.
 func Namespaced(crd *extv1.CustomResourceDefinition) (*Definition, error) {
-	if crd.Spec.Scope != extv1.NamespaceScoped {
-		return nil, errors.New("the composite resource must be namespaced")
-	}
-	spec := xv2.CompositeResourceDefinitionSpec{
+	versions, err := versionsOf(crd)
+	// Versions 1 and 2 of the API have the same format for these fields.
+	spec := xv1.CompositeResourceDefinitionSpec{
 		Group:                 crd.Spec.Group,
 		Names:                 crd.Spec.Names,
-		Scope:                 xv2.CompositeResourceScopeNamespaced,
-		DefaultCompositionRef: &xv2.CompositionReference{Name: crd.GetName()},
+		Scope:                 new(xv1.CompositeResourceScopeNamespaced),
+		DefaultCompositionRef: &xv1.CompositionReference{Name: crd.GetName()},
+		Versions:              versions,
 	}
-	for i := range crd.Spec.Versions {
-		v := &crd.Spec.Versions[i]
-		s, err := schema(v)
-		if err != nil {
-			return nil, err
-		}
-		spec.Versions = append(spec.Versions, xv2.CompositeResourceDefinitionVersion{
-			Name:                     v.Name,
-			Referenceable:            v.Storage,
-			Served:                   v.Served,
-			Schema:                   &xv2.CompositeResourceValidation{OpenAPIV3Schema: s},
-			AdditionalPrinterColumns: v.AdditionalPrinterColumns,
-		})
-	}
-	return &Definition{APIVersion: xv2.SchemeGroupVersion.String(), Kind: kind, Metadata: Metadata{Name: crd.GetName()}, Spec: spec}, nil
+	return &Definition{APIVersion: xv2.SchemeGroupVersion.String(), Kind: kind, Metadata: Metadata{Name: crd.GetName()}, Spec: spec}, err
 }
 
 // Claims returns the definition of a cluster-scoped composite resource with the kind as its claim.
 func Claims(crd *extv1.CustomResourceDefinition) (*Definition, error) {
-	if crd.Spec.Scope != extv1.NamespaceScoped {
-		return nil, errors.New("the claim must be namespaced")
-	}
+	versions, err := versionsOf(crd)
 	claim := crd.Spec.Names
 	name := claimPrefixLower + claim.Plural + "." + crd.Spec.Group
 	spec := xv1.CompositeResourceDefinitionSpec{
@@ -80,36 +64,41 @@ func Claims(crd *extv1.CustomResourceDefinition) (*Definition, error) {
 		},
 		ClaimNames:            &claim,
 		DefaultCompositionRef: &xv1.CompositionReference{Name: name},
+		Versions:              versions,
 	}
-	for i := range crd.Spec.Versions {
-		v := &crd.Spec.Versions[i]
-		s, err := schema(v)
-		if err != nil {
-			return nil, err
+	return &Definition{APIVersion: xv1.SchemeGroupVersion.String(), Kind: kind, Metadata: Metadata{Name: name}, Spec: spec}, err
+}
+
+// versionsOf returns the versions of a kind. Their schemas lack the fields that Crossplane adds.
+func versionsOf(crd *extv1.CustomResourceDefinition) ([]xv1.CompositeResourceDefinitionVersion, error) {
+	if crd.Spec.Scope != extv1.NamespaceScoped {
+		return nil, errors.New("the kind must be namespaced")
+	}
+	versions := make([]xv1.CompositeResourceDefinitionVersion, len(crd.Spec.Versions))
+	for i, v := range crd.Spec.Versions {
+		s := v.Schema.OpenAPIV3Schema.DeepCopy()
+		for _, p := range []string{"apiVersion", "kind", "metadata"} {
+			delete(s.Properties, p)
 		}
-		spec.Versions = append(spec.Versions, xv1.CompositeResourceDefinitionVersion{
+		raw, err := json.Marshal(s)
+		if err != nil {
+			return nil, fmt.Errorf("cannot marshal schema of version %q: %w", v.Name, err)
+		}
+		versions[i] = xv1.CompositeResourceDefinitionVersion{
 			Name:                     v.Name,
 			Referenceable:            v.Storage,
 			Served:                   v.Served,
-			Schema:                   &xv1.CompositeResourceValidation{OpenAPIV3Schema: s},
+			Schema:                   &xv1.CompositeResourceValidation{OpenAPIV3Schema: runtime.RawExtension{Raw: raw}},
 			AdditionalPrinterColumns: v.AdditionalPrinterColumns,
-		})
+		}
 	}
-	return &Definition{APIVersion: xv1.SchemeGroupVersion.String(), Kind: kind, Metadata: Metadata{Name: name}, Spec: spec}, nil
+	return versions, nil
 }
 
-// schema returns the schema of a version without the fields that Crossplane adds.
-func schema(v *extv1.CustomResourceDefinitionVersion) (runtime.RawExtension, error) {
-	if v.Schema == nil || v.Schema.OpenAPIV3Schema == nil {
-		return runtime.RawExtension{}, fmt.Errorf("version %q has no schema", v.Name)
-	}
-	s := v.Schema.OpenAPIV3Schema.DeepCopy()
-	for _, p := range []string{"apiVersion", "kind", "metadata"} {
-		delete(s.Properties, p)
-	}
-	raw, err := json.Marshal(s)
-	if err != nil {
-		return runtime.RawExtension{}, fmt.Errorf("cannot marshal schema of version %q: %w", v.Name, err)
-	}
-	return runtime.RawExtension{Raw: raw}, nil
+// compositionForClaims returns a Composition with the same pipeline for the cluster-scoped composite
+// resource of a claim.
+func compositionForClaims(c *xv1.Composition) (*Definition, error) {
+	spec := c.Spec.DeepCopy()
+	spec.CompositeTypeRef.Kind = claimPrefix + spec.CompositeTypeRef.Kind
+	return &Definition{APIVersion: c.APIVersion, Kind: c.Kind, Metadata: Metadata{Name: claimPrefixLower + c.GetName()}, Spec: spec}, nil
 }
