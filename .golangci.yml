@@ -68,13 +68,15 @@ linters:
         contract:
           files: ["**/internal/contract/*.go", "!$test"]
           list-mode: strict
-          allow: [bytes$, cmp$, crypto$, crypto/x509$, encoding/base64$, encoding/json$, encoding/pem$, fmt$, net/netip$, net/url$,
+          allow: [bytes$, cmp$, crypto$, crypto/x509$, encoding/base64$, encoding/json$, encoding/pem$, maps$, net/netip$, net/url$,
             regexp, slices$, strconv$, strings$, time$, unicode, k8s.io/apimachinery/pkg/api/validate/content$,
-            k8s.io/apimachinery/pkg/util/validation$]
+            k8s.io/apimachinery/pkg/util/validation$, github.com/crossplane/crossplane/apis/v2/core/v2$,
+            github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1$]
         consume:
           files: ["**/internal/contract/consume/*.go", "!$test"]
           list-mode: strict
-          allow: [cmp$, fmt$, path$, slices$, strings$, k8s.io/api/core/v1$, github.com/ryuvia/provider-terdut/internal/contract$]
+          allow: [cmp$, fmt$, path$, slices$, strings$, k8s.io/api/core/v1$, github.com/ryuvia/provider-terdut/internal/contract$,
+            github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1$]
     govet:
       enable-all: true
       disable:

@@ -8,6 +8,9 @@ package apis
 //go:generate sh -c "rm -rf ../package/configuration-claims/definitions ../package/configuration-claims/compositions"
 //go:generate sh -c "find . -name 'zz_*' -delete"
 
+// Constants, documentation and GitOps health checks for condition reasons.
+//go:generate go run ../internal/reasons/generate ..
+
 // Go types for the Terraform provider. upjet runs goimports from the PATH.
 //go:generate sh -c "PATH=\"$(dirname \"$(go tool -modfile=../cluster/tools/generate/go.mod -n goimports)\"):$PATH\" go run ./internal/upjetgen --output=openbao/access --hack=../hack"
 

@@ -5,7 +5,7 @@ body:
 - type: markdown
   attributes:
     value: >-
-      Do not paste the content of a Secret. docs/operations.md has a row for each condition reason: look there first. A vulnerability is reported as SECURITY.md
+      Do not paste the content of a Secret. docs/reference/reasons.md has a row for each condition reason: look there first. A vulnerability is reported as SECURITY.md
       says.
 - type: input
   id: versions

@@ -71,6 +71,3 @@ type Provision struct {
 // also true, with reason NotConfigured, if the contract has no provision. Its other reasons are
 // those of a Tenant's SecretProjected and of a BaoSecret.
 const TypeProvisioned = "Provisioned"
-
-// ReasonNotConfigured means that the contract does not configure this check.
-const ReasonNotConfigured = "NotConfigured"

@@ -27,12 +27,6 @@ type SecretContractSpec struct {
 	Provision *Provision `json:"provision,omitempty"`
 }
 
-// Reason of a SecretContract's conditions, in addition to those of its SecretCheck.
-const (
-	// ReasonNotChecked means that the provider has not checked the current generation yet.
-	ReasonNotChecked = "NotChecked"
-)
-
 // A SecretContractStatus is the result of the last check. It does not contain secret values.
 type SecretContractStatus struct {
 	secretsv1alpha1.ContractObservation `json:",inline"`

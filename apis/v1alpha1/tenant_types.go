@@ -319,26 +319,6 @@ const (
 	TypeAvailable = "Available"
 )
 
-// Reasons of a Tenant's conditions, in addition to those of composed resources.
-const (
-	// ReasonAvailable : the step is complete.
-	ReasonAvailable = "Available"
-	// ReasonWaiting : an earlier step is not complete yet.
-	ReasonWaiting = "Waiting"
-	// ReasonConflict : a name is already used by a resource that this Tenant does not own.
-	ReasonConflict = "Conflict"
-	// ReasonSyncFailed : External Secrets cannot write the Secret and retries. The events of the
-	// ExternalSecret have the cause.
-	ReasonSyncFailed = "SyncFailed"
-	// ReasonPathNotExact : the path of the credential has characters that are wildcards in OpenBao
-	// policies.
-	ReasonPathNotExact = "PathNotExact"
-	// ReasonStoreNotReady : the SecretStore of this composite resource cannot log in to OpenBao.
-	ReasonStoreNotReady = "StoreNotReady"
-	// ReasonSecretImmutable : the Secret is immutable, so External Secrets cannot update it.
-	ReasonSecretImmutable = "SecretImmutable"
-)
-
 // A TenantCredential describes the credential of applications.
 type TenantCredential struct {
 	// Username in the Secret.

@@ -100,20 +100,6 @@ const (
 	TypeTeamsReady = "TeamsReady"
 )
 
-// Reasons of a TerdutServer's conditions, in addition to those of a Tenant and those of composed
-// resources.
-const (
-	// ReasonNotFound means that an object that the spec refers to does not exist.
-	ReasonNotFound = "NotFound"
-	// ReasonNoCredential means that the server logs in to the database without a Secret.
-	ReasonNoCredential = "NoCredential"
-	// ReasonAmbiguous means that the spec refers to a cluster with more than one database, and does
-	// not select one.
-	ReasonAmbiguous = "Ambiguous"
-	// ReasonRouteRejected means that the Gateway does not accept the route.
-	ReasonRouteRejected = "RouteRejected"
-)
-
 // A ServerTeamStatus is the observed state of a team.
 type ServerTeamStatus struct {
 	// Name of the team in the spec.

@@ -1,3 +1,5 @@
+# Generated from internal/reasons by make generate.
+#
 # Settings of Argo CD: merge them into the ConfigMap argocd-cm. docs/gitops.md explains them. An
 # object is Progressing until its status is about its current generation.
 apiVersion: v1
@@ -30,8 +32,15 @@ data:
         end
         -- A person must resolve these reasons. All others can end without help.
         failed = {
-          Conflict = true, DataLost = true, RestoredCopy = true, NameNotPermitted = true, ExternalNameChanged = true,
-          BootstrapStateLost = true, UnknownUser = true, WebhookSecretLost = true, ExternalNameInvalid = true,
+          BootstrapStateLost = true,
+          Conflict = true,
+          DataLost = true,
+          ExternalNameChanged = true,
+          ExternalNameInvalid = true,
+          NameNotPermitted = true,
+          RestoredCopy = true,
+          UnknownUser = true,
+          WebhookSecretLost = true,
         }
         for _, c in ipairs(obj.status.conditions or {}) do
           if (c.type == "Synced" or c.type == "Healthy") and c.status == "False" or c.type == "Ready" and failed[c.reason] then
@@ -71,8 +80,14 @@ data:
     hs.message = "The TerdutServer is not ready yet"
     -- A person must resolve these reasons. All others can end without help.
     failed = {
-      Conflict = true, Ambiguous = true, RouteRejected = true, ProgressDeadlineExceeded = true,
-      BootstrapStateLost = true, UnknownUser = true, WebhookSecretLost = true, ExternalNameInvalid = true,
+      Ambiguous = true,
+      BootstrapStateLost = true,
+      Conflict = true,
+      ExternalNameInvalid = true,
+      ProgressDeadlineExceeded = true,
+      RouteRejected = true,
+      UnknownUser = true,
+      WebhookSecretLost = true,
     }
     for _, c in ipairs(obj.status.conditions or {}) do
       if c.type == "Ready" and c.status == "True" then
@@ -91,7 +106,12 @@ data:
     end
     hs.message = "The TerdutTeam is not ready yet"
     -- A person must resolve these reasons. All others can end without help.
-    failed = {Conflict = true, UnknownUser = true, WebhookSecretLost = true}
+    failed = {
+      Conflict = true,
+      ExternalNameInvalid = true,
+      UnknownUser = true,
+      WebhookSecretLost = true,
+    }
     for _, c in ipairs(obj.status.conditions or {}) do
       if c.type == "Ready" and c.status == "True" then
         return {status = "Healthy", message = "The TerdutTeam is ready"}
@@ -107,8 +127,14 @@ data:
     if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
       return hs
     end
+    progressing = {
+      NotChecked = true,
+      RestartRequested = true,
+      RolloutInProgress = true,
+      Waiting = true,
+    }
     for _, c in ipairs(obj.status.conditions or {}) do
-      if c.type == "Satisfied" and c.reason ~= "NotChecked" then
+      if c.type == "Satisfied" and not progressing[c.reason] then
         hs.message = c.reason
         if c.message ~= nil and c.message ~= "" then
           hs.message = c.message

@@ -1,3 +1,5 @@
+# Generated from internal/reasons by make generate.
+#
 # Health checks for Flux: the Kustomization waits until its objects are ready for their current
 # generation. Managed resources need no entry, because Flux knows the condition Ready.
 apiVersion: kustomize.toolkit.fluxcd.io/v1
@@ -22,18 +24,19 @@ spec:
     current: "has(status.conditions) && status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
   - apiVersion: terdut.ryuvia.com/v1alpha1
     kind: TerdutServer
-    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !(status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') || status.conditions.exists(c, c.status == 'False' && c.reason in ['Conflict', 'Ambiguous', 'RouteRejected', 'ProgressDeadlineExceeded', 'BootstrapStateLost', 'UnknownUser', 'WebhookSecretLost', 'ExternalNameInvalid']))"
+    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !(status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') || status.conditions.exists(c, c.status == 'False' && c.reason in ['Ambiguous', 'BootstrapStateLost', 'Conflict', 'ExternalNameInvalid', 'ProgressDeadlineExceeded', 'RouteRejected', 'UnknownUser', 'WebhookSecretLost']))"
     # These reasons need a user. All others can end without one.
-    failed: "!status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && status.conditions.exists(c, c.status == 'False' && c.reason in ['Conflict', 'Ambiguous', 'RouteRejected', 'ProgressDeadlineExceeded', 'BootstrapStateLost', 'UnknownUser', 'WebhookSecretLost', 'ExternalNameInvalid'])"
+    failed: "!status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && status.conditions.exists(c, c.status == 'False' && c.reason in ['Ambiguous', 'BootstrapStateLost', 'Conflict', 'ExternalNameInvalid', 'ProgressDeadlineExceeded', 'RouteRejected', 'UnknownUser', 'WebhookSecretLost'])"
     current: "status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
   - apiVersion: terdut.ryuvia.com/v1alpha1
     kind: TerdutTeam
-    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !(status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') || status.conditions.exists(c, c.status == 'False' && c.reason in ['Conflict', 'UnknownUser', 'WebhookSecretLost']))"
-    failed: "!status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && status.conditions.exists(c, c.status == 'False' && c.reason in ['Conflict', 'UnknownUser', 'WebhookSecretLost'])"
+    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !(status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') || status.conditions.exists(c, c.status == 'False' && c.reason in ['Conflict', 'ExternalNameInvalid', 'UnknownUser', 'WebhookSecretLost']))"
+    # These reasons need a user. All others can end without one.
+    failed: "!status.conditions.exists(c, c.type == 'Ready' && c.status == 'True') && status.conditions.exists(c, c.status == 'False' && c.reason in ['Conflict', 'ExternalNameInvalid', 'UnknownUser', 'WebhookSecretLost'])"
     current: "status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
   - apiVersion: terdut.ryuvia.com/v1alpha1
     kind: SecretContract
-    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !status.conditions.exists(c, c.type == 'Satisfied' && c.reason != 'NotChecked' && c.status != 'Unknown')"
+    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !status.conditions.exists(c, c.type == 'Satisfied' && !(c.reason in ['NotChecked', 'RestartRequested', 'RolloutInProgress', 'Waiting']) && c.status != 'Unknown')"
     failed: "status.conditions.exists(c, c.type == 'Satisfied' && c.status == 'False')"
     current: "status.conditions.exists(c, c.type == 'Satisfied' && c.status == 'True')"
   # Provider configs have no condition Ready.

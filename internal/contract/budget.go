@@ -22,7 +22,7 @@ func (f *findings) budget(rules []compiledRule, data map[string][]byte) (readabl
 	}
 	for _, r := range rules {
 		read(r.Name)
-		if key := r.privateKey(); key != "" {
+		if key := privateKey(r.Rule); key != "" {
 			read(key)
 		}
 	}

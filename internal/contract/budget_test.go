@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // TestBudget verifies the limits of an evaluation.
@@ -29,12 +31,13 @@ func TestBudget(t *testing.T) {
 		"value too large": {
 			rules: []Rule{{Name: "K", Pattern: `\Ax`, Format: FormatJSON}, {Name: "L", Format: FormatJSON}, {Name: "M"}},
 			data:  map[string][]byte{"K": value(MaxValueBytes + 1), "L": []byte("{")},
-			want:  []Violation{{"K", RuleSize, ReasonValueTooLarge}, {"L", RuleFormat, ReasonInvalidJSON}, {"M", RuleRequired, ReasonMissingRequiredKey}},
+			want: []Violation{{Key: "K", Rule: RuleSize, Reason: ReasonValueTooLarge}, {Key: "L", Rule: RuleFormat, Reason: ReasonInvalidJSON},
+				{Key: "M", Rule: RuleRequired, Reason: ReasonMissingRequiredKey}},
 		},
 		"private key too large": {
 			rules: []Rule{{Name: "K", Format: FormatTLS}},
 			data:  map[string][]byte{"K": []byte("x"), "tls.key": value(MaxValueBytes + 1)},
-			want:  []Violation{{"K", RuleFormat, ReasonInvalidPEM}, {"tls.key", RuleSize, ReasonValueTooLarge}},
+			want:  []Violation{{Key: "K", Rule: RuleFormat, Reason: ReasonInvalidPEM}, {Key: "tls.key", Rule: RuleSize, Reason: ReasonValueTooLarge}},
 		},
 		"maximum total size": {
 			rules: []Rule{{Name: "K"}, {Name: "L"}},
@@ -43,32 +46,32 @@ func TestBudget(t *testing.T) {
 		"total size too large": {
 			rules: []Rule{{Name: "K"}, {Name: "L"}, {Name: "M", Format: FormatJSON}, {Name: "N"}},
 			data:  map[string][]byte{"K": half, "L": half, "M": []byte("{")},
-			want:  []Violation{{"", RuleSize, ReasonEvaluationBudgetExceeded}, {"N", RuleRequired, ReasonMissingRequiredKey}},
+			want:  []Violation{{Key: "", Rule: RuleSize, Reason: ReasonEvaluationBudgetExceeded}, {Key: "N", Rule: RuleRequired, Reason: ReasonMissingRequiredKey}},
 		},
 		"private key counts": {
-			rules: []Rule{{Name: "K"}, {Name: "L", Format: FormatTLS, TLS: &TLS{PrivateKey: "P"}}, {Name: "M"}, {Name: "P"}},
+			rules: []Rule{{Name: "K"}, {Name: "L", Format: FormatTLS, TLS: &v1alpha1.TLSRule{PrivateKey: "P"}}, {Name: "M"}, {Name: "P"}},
 			data:  map[string][]byte{"K": half, "P": half, "L": nil, "M": []byte("x")},
-			want:  []Violation{{"", RuleSize, ReasonEvaluationBudgetExceeded}},
+			want:  []Violation{{Key: "", Rule: RuleSize, Reason: ReasonEvaluationBudgetExceeded}},
 		},
 		"private key counts once": {
-			rules: []Rule{{Name: "K"}, {Name: "L", Format: FormatTLS, TLS: &TLS{PrivateKey: "P"}}, {Name: "P"}},
+			rules: []Rule{{Name: "K"}, {Name: "L", Format: FormatTLS, TLS: &v1alpha1.TLSRule{PrivateKey: "P"}}, {Name: "P"}},
 			data:  map[string][]byte{"K": half, "P": half, "L": nil},
-			want:  []Violation{{"L", RuleNonEmpty, ReasonEmptyValue}},
+			want:  []Violation{{Key: "L", Rule: RuleNonEmpty, Reason: ReasonEmptyValue}},
 		},
 		"maximum pattern work": {
 			rules: []Rule{{Name: "K", Pattern: heavy}},
 			data:  map[string][]byte{"K": value(fits)},
-			want:  []Violation{{"K", RulePattern, ReasonPatternMismatch}},
+			want:  []Violation{{Key: "K", Rule: RulePattern, Reason: ReasonPatternMismatch}},
 		},
 		"too much pattern work": {
 			rules: []Rule{{Name: "K", Pattern: heavy}},
 			data:  map[string][]byte{"K": value(fits + 1)},
-			want:  []Violation{{"", RulePattern, ReasonEvaluationBudgetExceeded}},
+			want:  []Violation{{Key: "", Rule: RulePattern, Reason: ReasonEvaluationBudgetExceeded}},
 		},
 		"too much pattern work disables all patterns": {
 			rules: []Rule{{Name: "K", Pattern: heavy}, {Name: "L", Pattern: "y", Format: FormatJSON}},
 			data:  map[string][]byte{"K": value(fits + 1), "L": []byte("{")},
-			want:  []Violation{{"", RulePattern, ReasonEvaluationBudgetExceeded}, {"L", RuleFormat, ReasonInvalidJSON}},
+			want:  []Violation{{Key: "", Rule: RulePattern, Reason: ReasonEvaluationBudgetExceeded}, {Key: "L", Rule: RuleFormat, Reason: ReasonInvalidJSON}},
 		},
 	}
 	for name, tc := range cases {
@@ -96,7 +99,7 @@ func TestPatternPrograms(t *testing.T) {
 	}
 	spec := Spec{Secret: "s", Rules: rules}
 	got := spec.Check()
-	if diff := cmp.Diff([]Violation{{"", RulePattern, ReasonEvaluationBudgetExceeded}}, got.Violations); diff != "" || got.SpecValid {
+	if diff := cmp.Diff([]Violation{{Key: "", Rule: RulePattern, Reason: ReasonEvaluationBudgetExceeded}}, got.Violations); diff != "" || got.SpecValid {
 		t.Errorf("Check(): -want, +got:\n%s", diff)
 	}
 	allocated := testing.Benchmark(func(b *testing.B) {

@@ -3,7 +3,7 @@
 // It is the only code that reads the values of these Secrets. It is pure: no logger, no client and
 // no clock. The linter and a test enforce this.
 //
-// A Result cannot contain a value. It has only numbers, expiry times of certificates, enumerations,
+// A Result cannot contain a value. It has only numbers, expiry times of certificates, constants,
 // and key names from the rules. Parser errors are dropped, because they can quote a value. A result
 // still reveals whether a value matches a rule. Therefore the caller must check first that the
 // author of the contract is allowed to read the Secret.
@@ -16,6 +16,10 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // Limits of an evaluation.
@@ -40,68 +44,35 @@ const (
 	MaxFindings = 64
 )
 
-// A Format is the syntax of a value. The default is FormatNone.
-type Format string
-
-// Formats.
+// Formats of values. The default is FormatNone.
 const (
-	FormatNone Format = "None"
+	FormatNone = "None"
 
 	// FormatJSON is one JSON value of any type.
-	FormatJSON Format = "JSON"
+	FormatJSON = "JSON"
 
 	// FormatURI is an RFC 3986 URI with a scheme. It does not need a host.
-	FormatURI Format = "URI"
+	FormatURI = "URI"
 
 	// FormatPEM is one or more PEM blocks. Only white space is allowed around them.
-	FormatPEM Format = "PEM"
+	FormatPEM = "PEM"
 
-	// FormatTLS is a PEM certificate chain of a server or a bundle of CA certificates. See TLS.
-	FormatTLS Format = "TLS"
+	// FormatTLS is a PEM certificate chain of a server or a bundle of CA certificates.
+	FormatTLS = "TLS"
 )
 
-// A Rule describes the value of one key of a Secret.
-type Rule struct {
-	// Name of the key in the Secret.
-	Name string
+// Short names for types of the API.
+type (
+	Rule     = v1alpha1.KeyRule
+	Workload = v1alpha1.WorkloadReference
+	Reason   = xpv2.ConditionReason
+	// A Violation has the key from its rule. If that name is invalid, it has the position of the rule,
+	// such as "requiredKeys[3]".
+	Violation = v1alpha1.Finding
+)
 
-	// EnvName is the name of the environment variable for the key. The default is Name.
-	EnvName string
-
-	// Required means that the key must exist. The default is true. If an optional key exists, the
-	// other rules apply.
-	Required *bool
-
-	// NonEmpty means that the value must have at least one byte. The default is true.
-	NonEmpty *bool
-
-	// MinLength and MaxLength of the value in bytes, inclusive.
-	MinLength, MaxLength *int32
-
-	// Pattern is a Go regular expression that must match a part of the value. Use \A and \z to
-	// match all of it.
-	Pattern string
-
-	Format Format
-
-	// PlainText rejects invisible mistakes in typed or pasted text. Examples are a trailing
-	// newline, a byte order mark, or quotes around the value. Characters that belong to the syntax
-	// of PEM or JSON are allowed.
-	PlainText bool
-
-	// TLS has options for FormatTLS. It is invalid with other formats.
-	TLS *TLS
-}
-
-// A Violation is one finding. It must never get a field that can contain a value.
-type Violation struct {
-	// Key is the name from the rule. If that name is invalid, Key is the position of the rule, such
-	// as "requiredKeys[3]". It is empty if the finding is about the whole contract.
-	Key string `json:"key,omitempty"`
-
-	Rule   RuleType `json:"rule"`
-	Reason Reason   `json:"reason"`
-}
+// ReasonNone means that a check found nothing. The other reasons are generated.
+const ReasonNone Reason = ""
 
 // A Certificate is the expiry time of the certificates in one value.
 type Certificate struct {
@@ -189,7 +160,7 @@ func Evaluate(rules []Rule, data map[string][]byte, now time.Time) Result {
 // value checks one value by itself. If the value must not be empty but is, the other rules would
 // only repeat that.
 func (f *findings) value(r compiledRule, value []byte, patterns bool) {
-	if len(value) == 0 && r.nonEmpty() {
+	if len(value) == 0 && nonEmpty(r.Rule) {
 		f.violation(r.Name, RuleNonEmpty, ReasonEmptyValue)
 		return
 	}
@@ -218,16 +189,16 @@ type findings struct {
 	nextChange   time.Time
 }
 
-func (f *findings) violation(key string, rule RuleType, reason Reason) {
+func (f *findings) violation(key string, rule string, reason Reason) {
 	f.violations = append(f.violations, Violation{Key: key, Rule: rule, Reason: reason})
 }
 
-func (f *findings) warning(key string, rule RuleType, reason Reason) {
+func (f *findings) warning(key string, rule string, reason Reason) {
 	f.warnings = append(f.warnings, Violation{Key: key, Rule: rule, Reason: reason})
 }
 
 // spec adds a violation of the contract itself.
-func (f *findings) spec(key string, rule RuleType, reason Reason) {
+func (f *findings) spec(key string, rule string, reason Reason) {
 	f.specInvalid = true
 	f.violation(key, rule, reason)
 }
@@ -256,15 +227,11 @@ func (f *findings) result() Result {
 	return r
 }
 
-// sorted returns findings without duplicates, sorted by their texts.
+// sorted returns findings without duplicates, in a stable order.
 func sorted(v []Violation) []Violation {
 	v = append([]Violation{}, v...)
 	slices.SortFunc(v, func(a, b Violation) int {
-		return cmp.Or(
-			cmp.Compare(a.Key, b.Key),
-			cmp.Compare(a.Rule.String(), b.Rule.String()),
-			cmp.Compare(a.Reason.String(), b.Reason.String()),
-		)
+		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Reason, b.Reason))
 	})
 	return slices.Compact(v)
 }

@@ -19,7 +19,7 @@ func ptr[T any](v T) *T { return &v }
 func TestEvaluate(t *testing.T) {
 	pemBlock := "-----BEGIN THING-----\nQUJD\n-----END THING-----\n"
 	missing := []Violation{{Key: "K", Rule: RuleRequired, Reason: ReasonMissingRequiredKey}}
-	one := func(rule RuleType, reason Reason) []Violation {
+	one := func(rule string, reason Reason) []Violation {
 		return []Violation{{Key: "K", Rule: rule, Reason: reason}}
 	}
 
@@ -29,15 +29,19 @@ func TestEvaluate(t *testing.T) {
 		value  string
 		want   []Violation
 	}{
-		"existing key":                                {value: "x"},
-		"missing key is required by default":          {absent: true, want: missing},
-		"missing required key":                        {rule: Rule{Required: ptr(true)}, absent: true, want: missing},
-		"missing key is reported once":                {rule: Rule{Format: FormatJSON, MinLength: ptr(int32(3)), Pattern: "x", PlainText: true}, absent: true, want: missing},
-		"missing optional key":                        {rule: Rule{Required: ptr(false), Format: FormatJSON, MinLength: ptr(int32(3))}, absent: true},
-		"rules apply to an existing optional key":     {rule: Rule{Required: ptr(false), Format: FormatJSON}, value: "{", want: one(RuleFormat, ReasonInvalidJSON)},
-		"empty optional key":                          {rule: Rule{Required: ptr(false)}, want: one(RuleNonEmpty, ReasonEmptyValue)},
-		"empty value":                                 {want: one(RuleNonEmpty, ReasonEmptyValue)},
-		"empty value is reported once":                {rule: Rule{NonEmpty: ptr(true), MinLength: ptr(int32(3)), Pattern: "x", Format: FormatURI}, want: one(RuleNonEmpty, ReasonEmptyValue)},
+		"existing key":                       {value: "x"},
+		"missing key is required by default": {absent: true, want: missing},
+		"missing required key":               {rule: Rule{Required: ptr(true)}, absent: true, want: missing},
+		"missing key is reported once": {
+			rule: Rule{Format: FormatJSON, MinLength: ptr(int32(3)), Pattern: "x", PlainText: true}, absent: true, want: missing,
+		},
+		"missing optional key":                    {rule: Rule{Required: ptr(false), Format: FormatJSON, MinLength: ptr(int32(3))}, absent: true},
+		"rules apply to an existing optional key": {rule: Rule{Required: ptr(false), Format: FormatJSON}, value: "{", want: one(RuleFormat, ReasonInvalidJSON)},
+		"empty optional key":                      {rule: Rule{Required: ptr(false)}, want: one(RuleNonEmpty, ReasonEmptyValue)},
+		"empty value":                             {want: one(RuleNonEmpty, ReasonEmptyValue)},
+		"empty value is reported once": {
+			rule: Rule{NonEmpty: ptr(true), MinLength: ptr(int32(3)), Pattern: "x", Format: FormatURI}, want: one(RuleNonEmpty, ReasonEmptyValue),
+		},
 		"empty value allowed":                         {rule: Rule{NonEmpty: ptr(false)}},
 		"other rules apply to an allowed empty value": {rule: Rule{NonEmpty: ptr(false), Format: FormatJSON}, want: one(RuleFormat, ReasonInvalidJSON)},
 		"white space is not empty":                    {value: " "},
@@ -79,15 +83,27 @@ func TestEvaluate(t *testing.T) {
 		"PEM after text":                              {rule: Rule{Format: FormatPEM}, value: "x\n" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
 		"PEM before text":                             {rule: Rule{Format: FormatPEM}, value: pemBlock + "x", want: one(RuleFormat, ReasonInvalidPEM)},
 		"PEM around text":                             {rule: Rule{Format: FormatPEM}, value: pemBlock + "x\n" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
-		"PEM after a broken block":                    {rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\n!\n-----END THING-----\n" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
-		"PEM after a block without an end":            {rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\nQUJD\n" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
-		"PEM with another type at the end":            {rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\nQUJD\n-----END OTHER-----\n", want: one(RuleFormat, ReasonInvalidPEM)},
-		"PEM without content":                         {rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\n-----END THING-----\n", want: one(RuleFormat, ReasonInvalidPEM)},
-		"indented PEM":                                {rule: Rule{Format: FormatPEM}, value: "  " + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
-		"white space is not PEM":                      {rule: Rule{Format: FormatPEM}, value: " \n", want: one(RuleFormat, ReasonInvalidPEM)},
-		"PEM after a byte order mark":                 {rule: Rule{Format: FormatPEM}, value: "\ufeff" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
-		"several violations are sorted by rule":       {rule: Rule{MinLength: ptr(int32(9)), Pattern: "z", Format: FormatURI}, value: "abc", want: []Violation{{"K", RuleFormat, ReasonInvalidURI}, {"K", RuleMinLength, ReasonTooShort}, {"K", RulePattern, ReasonPatternMismatch}}},
-		"rules accept values that are not UTF-8":      {rule: Rule{Pattern: "x"}, value: "\xff\xfex"},
+		"PEM after a broken block": {
+			rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\n!\n-----END THING-----\n" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM),
+		},
+		"PEM after a block without an end": {
+			rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\nQUJD\n" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM),
+		},
+		"PEM with another type at the end": {
+			rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\nQUJD\n-----END OTHER-----\n", want: one(RuleFormat, ReasonInvalidPEM),
+		},
+		"PEM without content": {
+			rule: Rule{Format: FormatPEM}, value: "-----BEGIN THING-----\n-----END THING-----\n", want: one(RuleFormat, ReasonInvalidPEM),
+		},
+		"indented PEM":                {rule: Rule{Format: FormatPEM}, value: "  " + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
+		"white space is not PEM":      {rule: Rule{Format: FormatPEM}, value: " \n", want: one(RuleFormat, ReasonInvalidPEM)},
+		"PEM after a byte order mark": {rule: Rule{Format: FormatPEM}, value: "\ufeff" + pemBlock, want: one(RuleFormat, ReasonInvalidPEM)},
+		"several violations are sorted by rule": {
+			rule: Rule{MinLength: ptr(int32(9)), Pattern: "z", Format: FormatURI}, value: "abc",
+			want: []Violation{{Key: "K", Rule: RuleFormat, Reason: ReasonInvalidURI}, {Key: "K", Rule: RuleMinLength, Reason: ReasonTooShort},
+				{Key: "K", Rule: RulePattern, Reason: ReasonPatternMismatch}},
+		},
+		"rules accept values that are not UTF-8": {rule: Rule{Pattern: "x"}, value: "\xff\xfex"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -147,13 +163,6 @@ func TestResultJSON(t *testing.T) {
 			t.Fatalf("Evaluate(...): -want JSON, +got:\n%s", diff)
 		}
 	}
-	got := Result{}
-	if err := json.Unmarshal([]byte(want), &got); err != nil {
-		t.Errorf("cannot decode a result: %v", err)
-	}
-	if err := json.Unmarshal([]byte(strings.Replace(want, "InvalidJSON", "hunter2", 1)), &got); err == nil || strings.Contains(err.Error(), "hunter2") {
-		t.Error("want an error for an unknown reason that does not repeat it")
-	}
 }
 
 func TestTruncation(t *testing.T) {
@@ -173,7 +182,8 @@ func TestTruncation(t *testing.T) {
 }
 
 func TestReasonOfResult(t *testing.T) {
-	data := map[string][]byte{"a": []byte("{"), "big": bytes.Repeat([]byte("x"), MaxValueBytes), "big2": bytes.Repeat([]byte("x"), MaxValueBytes), "s": []byte("x")}
+	data := map[string][]byte{"a": []byte("{"), "big": bytes.Repeat([]byte("x"), MaxValueBytes), "big2": bytes.Repeat([]byte("x"), MaxValueBytes),
+		"s": []byte("x")}
 	cases := map[string]struct {
 		rules []Rule
 		want  Reason

@@ -10,7 +10,7 @@ import (
 
 // checkFormat returns ReasonNone if the value has the format. Parser errors are dropped: they can
 // quote the value.
-func checkFormat(format Format, value []byte) Reason {
+func checkFormat(format string, value []byte) Reason {
 	switch format {
 	case FormatJSON:
 		if !json.Valid(value) {
@@ -24,7 +24,6 @@ func checkFormat(format Format, value []byte) Reason {
 		if _, ok := parsePEM(value); !ok {
 			return ReasonInvalidPEM
 		}
-	case FormatNone:
 	}
 	return ReasonNone
 }

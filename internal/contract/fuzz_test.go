@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // FuzzEvaluate verifies for arbitrary rules and data that Evaluate does not panic, is
@@ -33,7 +35,7 @@ func FuzzEvaluate(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, value, other []byte, pattern, format, name string, low, high int32, shape uint16, unix int64) {
 		bit := func(n int) bool { return shape>>n&1 == 1 }
-		first := Rule{Name: name, Pattern: pattern, Format: Format(format), PlainText: bit(0)}
+		first := Rule{Name: name, Pattern: pattern, Format: format, PlainText: bit(0)}
 		if bit(1) {
 			first.MinLength = &low
 		}
@@ -44,7 +46,7 @@ func FuzzEvaluate(f *testing.F) {
 			first.Required, first.NonEmpty = ptr(bit(4)), ptr(bit(5))
 		}
 		if bit(6) {
-			first.TLS = &TLS{WarningDays: low}
+			first.TLS = &v1alpha1.TLSRule{WarningDays: low}
 			if bit(7) {
 				first.TLS.Use = TLSCA
 			} else {
@@ -57,7 +59,7 @@ func FuzzEvaluate(f *testing.F) {
 		if bit(9) {
 			first.EnvName = pattern
 		}
-		rules := []Rule{first, {Name: "other", PlainText: true, Format: Format(format)}, {Name: "absent"}}
+		rules := []Rule{first, {Name: "other", PlainText: true, Format: format}, {Name: "absent"}}
 		if bit(10) {
 			rules = append(rules, first)
 		}

@@ -15,6 +15,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
 const sentinel = "Sentinel-7f3A/ö\"<&%zz"
@@ -25,10 +28,10 @@ func TestTypesCannotHoldAValue(t *testing.T) {
 	want := map[string]string{
 		"SpecValid": "bool", "Valid": "bool", "Truncated": "bool",
 		"Missing":        "[]string",
-		"Violations":     "[]contract.Violation",
-		"Violations.Key": "string", "Violations.Rule": "contract.RuleType", "Violations.Reason": "contract.Reason",
-		"Warnings":     "[]contract.Violation",
-		"Warnings.Key": "string", "Warnings.Rule": "contract.RuleType", "Warnings.Reason": "contract.Reason",
+		"Violations":     "[]v1alpha1.Finding",
+		"Violations.Key": "string", "Violations.Rule": "string", "Violations.Reason": "v2.ConditionReason",
+		"Warnings":     "[]v1alpha1.Finding",
+		"Warnings.Key": "string", "Warnings.Rule": "string", "Warnings.Reason": "v2.ConditionReason",
 		"Certificates":     "[]contract.Certificate",
 		"Certificates.Key": "string", "Certificates.NotAfter": "time.Time",
 		"MissingCount": "int", "ViolationCount": "int", "WarningCount": "int",
@@ -49,34 +52,6 @@ func TestTypesCannotHoldAValue(t *testing.T) {
 	if !reflect.DeepEqual(want, got) {
 		t.Errorf("the fields of a result have changed:\nwant %v\ngot  %v", want, got)
 	}
-	for _, enum := range []reflect.Type{reflect.TypeFor[Reason](), reflect.TypeFor[RuleType]()} {
-		if enum.Kind() != reflect.Uint8 {
-			t.Errorf("%s must be a number: a string could contain a value", enum)
-		}
-	}
-}
-
-// TestEnumerations verifies that each reason and rule type has a unique text that can be decoded.
-func TestEnumerations(t *testing.T) {
-	seen := map[string]bool{}
-	for i := range 256 {
-		for _, text := range []string{Reason(i).String(), RuleType(i).String()} {
-			if text == "" {
-				continue
-			}
-			if seen[text] {
-				t.Errorf("%q is not unique", text)
-			}
-			seen[text] = true
-		}
-		r, back := Reason(i), ReasonNone
-		if err := back.UnmarshalText([]byte(r.String())); err != nil || (back != r && i < len(reasonTexts)) {
-			t.Errorf("cannot decode reason %d: got %d, %v", i, back, err)
-		}
-		if i > 0 && i < len(reasonTexts) && r.String() == "" || i > 0 && i < len(ruleTexts) && RuleType(i).String() == "" {
-			t.Errorf("number %d has no text", i)
-		}
-	}
 }
 
 // TestNoLeak verifies for each rule that no printed form of a result contains the value, an
@@ -91,10 +66,10 @@ func TestNoLeak(t *testing.T) {
 	}
 	rules := []Rule{
 		{}, {MinLength: ptr(int32(MaxValueBytes))}, {MaxLength: ptr(int32(0))}, {Pattern: "nothing like it"}, {PlainText: true},
-		{Format: FormatJSON}, {Format: FormatURI}, {Format: FormatPEM}, {Format: FormatTLS}, {Format: FormatTLS, TLS: &TLS{Use: TLSCA}},
+		{Format: FormatJSON}, {Format: FormatURI}, {Format: FormatPEM}, {Format: FormatTLS}, {Format: FormatTLS, TLS: &v1alpha1.TLSRule{Use: TLSCA}},
 		// Invalid rules must not be repeated either.
-		{Pattern: "(" + sentinel}, {Format: Format(sentinel)}, {EnvName: sentinel}, {Name: sentinel},
-		{Format: FormatTLS, TLS: &TLS{HostNames: []string{sentinel}, PrivateKey: sentinel, Use: TLSUse(sentinel)}},
+		{Pattern: "(" + sentinel}, {Format: sentinel}, {EnvName: sentinel}, {Name: sentinel},
+		{Format: FormatTLS, TLS: &v1alpha1.TLSRule{HostNames: []string{sentinel}, PrivateKey: sentinel, Use: sentinel}},
 	}
 	forbidden := encodings(sentinel)
 	for i, value := range values {
@@ -129,13 +104,14 @@ func encodings(value string) map[string]string {
 	return map[string]string{
 		"raw": value, "part": value[:8], "base64": base64.StdEncoding.EncodeToString(b)[:16], "base64url": base64.URLEncoding.EncodeToString(b)[:16],
 		"hex": hex.EncodeToString(b), "HEX": strings.ToUpper(hex.EncodeToString(b)), "url": url.QueryEscape(value), "path": url.PathEscape(value),
-		"json": strings.Trim(string(quoted), `"`), "quoted": strings.Trim(fmt.Sprintf("%q", value), `"`), "bytes": strings.Trim(fmt.Sprintf("%v", []byte(value)), "[]"),
+		"json": strings.Trim(string(quoted), `"`), "quoted": strings.Trim(fmt.Sprintf("%q", value), `"`), "bytes": strings.Trim(fmt.Sprintf("%v", []byte(value)),
+			"[]"),
 		"md5": hex.EncodeToString(m[:]), "sha1": hex.EncodeToString(s1[:]), "sha256": hex.EncodeToString(s256[:]), "sha512": hex.EncodeToString(s512[:]),
 	}
 }
 
-// assertSafe verifies that each string in a result is a valid key name from the rules or the
-// position of a rule.
+// assertSafe verifies that each string in a result is a constant, a valid key name from the rules
+// or the position of a rule.
 func assertSafe(t *testing.T, r Result, rules []Rule) {
 	t.Helper()
 	allowed := map[string]bool{"": true}
@@ -144,15 +120,16 @@ func assertSafe(t *testing.T, r Result, rules []Rule) {
 		if ValidKey(rule.Name) {
 			allowed[rule.Name] = true
 		}
-		if key := rule.privateKey(); ValidKey(key) {
+		if key := privateKey(rule); ValidKey(key) {
 			allowed[key] = true
 		}
 	}
 	keys := slices.Clone(r.Missing)
 	for _, v := range append(slices.Clone(r.Violations), r.Warnings...) {
 		keys = append(keys, v.Key)
-		if v.Reason.String() == "" || v.Rule.String() == "" {
-			t.Error("a finding has no reason or no rule")
+		_, known := reasons.SecretCheck.Find("", string(v.Reason))
+		if !known || !slices.Contains(append(RuleTypes(rules), RuleName, RuleEnvName, RuleSize, RuleTLS, RuleRequiredKeys), v.Rule) {
+			t.Error("the reason or the rule of a finding is not a constant")
 		}
 	}
 	for _, c := range r.Certificates {

@@ -13,14 +13,17 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
-// TestPure verifies that the package imports only parsers and validators, and does not use a clock.
+// TestPure verifies that the package imports only API types, parsers and validators, and does not use a clock.
 func TestPure(t *testing.T) {
 	allowed := []string{
-		"bytes", "cmp", "crypto", "crypto/x509", "encoding/base64", "encoding/json", "encoding/pem", "fmt", "net/netip", "net/url",
+		"bytes", "cmp", "crypto", "crypto/x509", "encoding/base64", "encoding/json", "encoding/pem", "maps", "net/netip", "net/url",
 		"regexp", "regexp/syntax", "slices", "strconv", "strings", "time", "unicode", "unicode/utf8",
 		"k8s.io/apimachinery/pkg/api/validate/content", "k8s.io/apimachinery/pkg/util/validation",
+		"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1", "github.com/crossplane/crossplane/apis/v2/core/v2",
 	}
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"}
 	files, err := os.ReadDir(".")
@@ -48,8 +51,7 @@ func TestPure(t *testing.T) {
 				return true
 			}
 			pkg, ok := s.X.(*ast.Ident)
-			if ok && pkg.Name == "time" && slices.Contains(clock, s.Sel.Name) ||
-				ok && pkg.Name == "fmt" && s.Sel.Name != "Errorf" {
+			if ok && pkg.Name == "time" && slices.Contains(clock, s.Sel.Name) {
 				t.Errorf("%s uses %s.%s", f.Name(), pkg.Name, s.Sel.Name)
 			}
 			return true
@@ -62,7 +64,7 @@ func TestPure(t *testing.T) {
 
 // TestInputIsNotChanged verifies that Evaluate does not change or keep its arguments.
 func TestInputIsNotChanged(t *testing.T) {
-	rules := []Rule{{Name: "b", PlainText: true, MinLength: ptr(int32(3))}, {Name: "a", Format: FormatTLS, TLS: &TLS{HostNames: []string{"z", "y"}}}}
+	rules := []Rule{{Name: "b", PlainText: true, MinLength: ptr(int32(3))}, {Name: "a", Format: FormatTLS, TLS: &v1alpha1.TLSRule{HostNames: []string{"z", "y"}}}}
 	data := map[string][]byte{"b": []byte("\ufeffpw\n"), "a": []byte(" \n"), "tls.key": []byte("x")}
 	before, names := map[string]string{}, slices.Sorted(maps.Keys(data))
 	for k, v := range data {
@@ -78,7 +80,7 @@ func TestInputIsNotChanged(t *testing.T) {
 			t.Errorf("Evaluate(...) changed the value of %q", k)
 		}
 	}
-	want := []Rule{{Name: "b", PlainText: true, MinLength: ptr(int32(3))}, {Name: "a", Format: FormatTLS, TLS: &TLS{HostNames: []string{"z", "y"}}}}
+	want := []Rule{{Name: "b", PlainText: true, MinLength: ptr(int32(3))}, {Name: "a", Format: FormatTLS, TLS: &v1alpha1.TLSRule{HostNames: []string{"z", "y"}}}}
 	if diff := cmp.Diff(want, rules); diff != "" {
 		t.Errorf("Evaluate(...) changed the rules:\n%s", diff)
 	}

@@ -1,11 +1,11 @@
 package contract
 
 import (
+	"maps"
 	"regexp"
 	"regexp/syntax"
 	"slices"
 	"strconv"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -19,6 +19,31 @@ const (
 	patternOverhead = 256
 )
 
+// Types of rules: the field of the contract that a finding is about. RuleSize, the limit for the size
+// of values, has no field.
+const (
+	RuleName                = "name"
+	RuleEnvName             = "envName"
+	RuleRequired            = "required"
+	RuleNonEmpty            = "nonEmpty"
+	RuleMinLength           = "minLength"
+	RuleMaxLength           = "maxLength"
+	RulePattern             = "pattern"
+	RuleFormat              = "format"
+	RulePlainText           = "plainText"
+	RuleTLS                 = "tls"
+	RuleSize                = "size"
+	RuleRequiredKeys        = "requiredKeys"
+	RuleSecretRef           = "secretRef"
+	RuleExternalSecretRef   = "externalSecretRef"
+	RuleWorkloadRefs        = "workloadRefs"
+	RuleInjection           = "injection"
+	RuleRestartOnChange     = "rotation.restartOnChange"
+	RuleMaxAge              = "rotation.maxAge"
+	RuleRotatedAtAnnotation = "rotation.rotatedAtAnnotation"
+	RulePolicy              = "policy"
+)
+
 // A compiledRule is a valid rule.
 type compiledRule struct {
 	Rule
@@ -28,25 +53,14 @@ type compiledRule struct {
 	size int64
 }
 
-// IsRequired reports whether the key must exist.
-func (r Rule) IsRequired() bool { return r.Required == nil || *r.Required }
-
-func (r Rule) nonEmpty() bool { return r.NonEmpty == nil || *r.NonEmpty }
-
-// Variable returns the name of the environment variable for the key.
-func (r Rule) Variable() string {
-	if r.EnvName != "" {
-		return r.EnvName
-	}
-	return r.Name
-}
+func nonEmpty(r Rule) bool { return r.NonEmpty == nil || *r.NonEmpty }
 
 // RuleTypes returns the types that a set of rules uses, including defaults, sorted by name.
-func RuleTypes(rules []Rule) []RuleType {
-	used := map[RuleType]bool{}
+func RuleTypes(rules []Rule) []string {
+	used := map[string]bool{}
 	for _, r := range rules {
 		used[RuleRequired] = true
-		used[RuleNonEmpty] = used[RuleNonEmpty] || r.nonEmpty()
+		used[RuleNonEmpty] = used[RuleNonEmpty] || nonEmpty(r)
 		used[RuleMinLength] = used[RuleMinLength] || r.MinLength != nil
 		used[RuleMaxLength] = used[RuleMaxLength] || r.MaxLength != nil
 		used[RulePattern] = used[RulePattern] || r.Pattern != ""
@@ -54,17 +68,12 @@ func RuleTypes(rules []Rule) []RuleType {
 		used[RulePlainText] = used[RulePlainText] || r.PlainText
 		used[RuleTLS] = used[RuleTLS] || r.Format == FormatTLS
 	}
-	types := []RuleType{}
-	for t, ok := range used {
-		if ok {
-			types = append(types, t)
-		}
-	}
-	slices.SortFunc(types, func(a, b RuleType) int { return strings.Compare(a.String(), b.String()) })
-	return types
+	maps.DeleteFunc(used, func(_ string, isUsed bool) bool { return !isUsed })
+	return slices.Sorted(maps.Keys(used))
 }
 
-// compile returns the rules with their compiled patterns, or findings about invalid rules.
+// compile returns the rules with their compiled patterns. They are incomplete if the findings report
+// an invalid spec.
 func compile(rules []Rule) ([]compiledRule, *findings) {
 	f := &findings{}
 	if len(rules) == 0 || len(rules) > MaxRules {
@@ -124,9 +133,6 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		}
 		compiled[i].pattern = p
 	}
-	if f.specInvalid {
-		return nil, f
-	}
 	return compiled, f
 }
 
@@ -148,7 +154,7 @@ func checkFormatRule(f *findings, key string, r Rule) {
 	default:
 		f.spec(key, RuleFormat, ReasonInvalidSpec)
 	}
-	if r.TLS != nil && (r.Format != FormatTLS || !r.TLS.valid(r.Name)) {
+	if r.TLS != nil && (r.Format != FormatTLS || !validTLS(r.TLS, r.Name)) {
 		f.spec(key, RuleTLS, ReasonInvalidSpec)
 	}
 }

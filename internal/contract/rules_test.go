@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // TestInvalidSpec verifies that invalid rules are reported, and that the data is then not read.
@@ -17,44 +19,80 @@ func TestInvalidSpec(t *testing.T) {
 		}
 		return rules
 	}
-	one := func(rule RuleType, reason Reason) []Violation { return []Violation{{"K", rule, reason}} }
+	one := func(rule string, reason Reason) []Violation {
+		return []Violation{{Key: "K", Rule: rule, Reason: reason}}
+	}
 	cases := map[string]struct {
 		rules []Rule
 		want  []Violation
 	}{
-		"no rules":                               {want: []Violation{{"", RuleRequiredKeys, ReasonInvalidSpec}}},
-		"maximum rules":                          {rules: many(MaxRules)},
-		"too many rules":                         {rules: many(MaxRules + 1), want: []Violation{{"", RuleRequiredKeys, ReasonInvalidSpec}}},
-		"duplicate rule is reported once":        {rules: []Rule{{Name: "K"}, {Name: "K"}}, want: one(RuleName, ReasonInvalidSpec)},
-		"rule without a name":                    {rules: []Rule{{Name: "a"}, {}}, want: []Violation{{"requiredKeys[1]", RuleName, ReasonInvalidSpec}}},
-		"invalid name is not repeated":           {rules: []Rule{{Name: "hunter 2"}}, want: []Violation{{"requiredKeys[0]", RuleName, ReasonInvalidSpec}}},
-		"name starts with two dots":              {rules: []Rule{{Name: "..a"}}, want: []Violation{{"requiredKeys[0]", RuleName, ReasonInvalidSpec}}},
-		"name is a dot":                          {rules: []Rule{{Name: "."}}, want: []Violation{{"requiredKeys[0]", RuleName, ReasonInvalidSpec}}},
-		"name starts with a dot":                 {rules: []Rule{{Name: ".dockerconfigjson"}}},
-		"name is too long":                       {rules: []Rule{{Name: strings.Repeat("k", 254)}}, want: []Violation{{"requiredKeys[0]", RuleName, ReasonInvalidSpec}}},
-		"longest name":                           {rules: []Rule{{Name: strings.Repeat("k", 253)}}},
-		"variable":                               {rules: []Rule{{Name: "provider.json", EnvName: "PROVIDER_CONFIG_2"}}},
-		"variable starts with a digit":           {rules: []Rule{{Name: "K", EnvName: "2X"}}, want: one(RuleEnvName, ReasonInvalidSpec)},
-		"variable with a dot":                    {rules: []Rule{{Name: "K", EnvName: "A.B"}}, want: one(RuleEnvName, ReasonInvalidSpec)},
-		"duplicate variable":                     {rules: []Rule{{Name: "J", EnvName: "K"}, {Name: "K"}}, want: []Violation{{"J", RuleEnvName, ReasonInvalidSpec}}},
-		"negative minimum":                       {rules: []Rule{{Name: "K", MinLength: ptr(int32(-1))}}, want: one(RuleMinLength, ReasonInvalidSpec)},
-		"negative maximum":                       {rules: []Rule{{Name: "K", MaxLength: ptr(int32(math.MinInt32))}}, want: one(RuleMaxLength, ReasonInvalidSpec)},
-		"minimum above maximum":                  {rules: []Rule{{Name: "K", MinLength: ptr(int32(3)), MaxLength: ptr(int32(2))}}, want: one(RuleMinLength, ReasonInvalidSpec)},
-		"minimum equals maximum":                 {rules: []Rule{{Name: "K", MinLength: ptr(int32(0)), MaxLength: ptr(int32(0))}}},
-		"invalid pattern":                        {rules: []Rule{{Name: "K", Pattern: "(hunter2"}}, want: one(RulePattern, ReasonInvalidPattern)},
-		"pattern with unsupported syntax":        {rules: []Rule{{Name: "K", Pattern: "(?=x)"}}, want: one(RulePattern, ReasonInvalidPattern)},
-		"longest pattern":                        {rules: []Rule{{Name: "K", Pattern: strings.Repeat("x", MaxPatternBytes)}}},
-		"pattern is too long":                    {rules: []Rule{{Name: "K", Pattern: strings.Repeat("x", MaxPatternBytes+1)}}, want: one(RulePattern, ReasonInvalidPattern)},
-		"unknown format":                         {rules: []Rule{{Name: "K", Format: "YAML"}}, want: one(RuleFormat, ReasonInvalidSpec)},
-		"TLS options for another format":         {rules: []Rule{{Name: "K", Format: FormatPEM, TLS: &TLS{}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"unknown TLS use":                        {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{Use: "Client"}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"private key in the same key":            {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{PrivateKey: "K"}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"invalid name for the private key":       {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{PrivateKey: "a b"}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"invalid host name":                      {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{HostNames: []string{"a..b"}}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"host names, wildcards and addresses":    {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{HostNames: []string{"a.example", "*.b.example", "10.0.0.1", "2001:db8::1"}}}}},
-		"negative warningDays":                   {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{WarningDays: -1}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"private key for a CA bundle":            {rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &TLS{Use: TLSCA, PrivateKey: "x"}}}, want: one(RuleTLS, ReasonInvalidSpec)},
-		"all violations are reported and sorted": {rules: []Rule{{Name: "b", Format: "YAML", Pattern: "("}, {Name: "a", EnvName: "-"}}, want: []Violation{{"a", RuleEnvName, ReasonInvalidSpec}, {"b", RuleFormat, ReasonInvalidSpec}, {"b", RulePattern, ReasonInvalidPattern}}},
+		"no rules":                        {want: []Violation{{Key: "", Rule: RuleRequiredKeys, Reason: ReasonInvalidSpec}}},
+		"maximum rules":                   {rules: many(MaxRules)},
+		"too many rules":                  {rules: many(MaxRules + 1), want: []Violation{{Key: "", Rule: RuleRequiredKeys, Reason: ReasonInvalidSpec}}},
+		"duplicate rule is reported once": {rules: []Rule{{Name: "K"}, {Name: "K"}}, want: one(RuleName, ReasonInvalidSpec)},
+		"rule without a name": {
+			rules: []Rule{{Name: "a"}, {}}, want: []Violation{{Key: "requiredKeys[1]", Rule: RuleName, Reason: ReasonInvalidSpec}},
+		},
+		"invalid name is not repeated": {
+			rules: []Rule{{Name: "hunter 2"}}, want: []Violation{{Key: "requiredKeys[0]", Rule: RuleName, Reason: ReasonInvalidSpec}},
+		},
+		"name starts with two dots": {
+			rules: []Rule{{Name: "..a"}}, want: []Violation{{Key: "requiredKeys[0]", Rule: RuleName, Reason: ReasonInvalidSpec}},
+		},
+		"name is a dot": {
+			rules: []Rule{{Name: "."}}, want: []Violation{{Key: "requiredKeys[0]", Rule: RuleName, Reason: ReasonInvalidSpec}},
+		},
+		"name starts with a dot": {rules: []Rule{{Name: ".dockerconfigjson"}}},
+		"name is too long": {
+			rules: []Rule{{Name: strings.Repeat("k", 254)}}, want: []Violation{{Key: "requiredKeys[0]", Rule: RuleName, Reason: ReasonInvalidSpec}},
+		},
+		"longest name":                 {rules: []Rule{{Name: strings.Repeat("k", 253)}}},
+		"variable":                     {rules: []Rule{{Name: "provider.json", EnvName: "PROVIDER_CONFIG_2"}}},
+		"variable starts with a digit": {rules: []Rule{{Name: "K", EnvName: "2X"}}, want: one(RuleEnvName, ReasonInvalidSpec)},
+		"variable with a dot":          {rules: []Rule{{Name: "K", EnvName: "A.B"}}, want: one(RuleEnvName, ReasonInvalidSpec)},
+		"duplicate variable": {
+			rules: []Rule{{Name: "J", EnvName: "K"}, {Name: "K"}}, want: []Violation{{Key: "J", Rule: RuleEnvName, Reason: ReasonInvalidSpec}},
+		},
+		"negative minimum": {rules: []Rule{{Name: "K", MinLength: ptr(int32(-1))}}, want: one(RuleMinLength, ReasonInvalidSpec)},
+		"negative maximum": {rules: []Rule{{Name: "K", MaxLength: ptr(int32(math.MinInt32))}}, want: one(RuleMaxLength, ReasonInvalidSpec)},
+		"minimum above maximum": {
+			rules: []Rule{{Name: "K", MinLength: ptr(int32(3)), MaxLength: ptr(int32(2))}}, want: one(RuleMinLength, ReasonInvalidSpec),
+		},
+		"minimum equals maximum":          {rules: []Rule{{Name: "K", MinLength: ptr(int32(0)), MaxLength: ptr(int32(0))}}},
+		"invalid pattern":                 {rules: []Rule{{Name: "K", Pattern: "(hunter2"}}, want: one(RulePattern, ReasonInvalidPattern)},
+		"pattern with unsupported syntax": {rules: []Rule{{Name: "K", Pattern: "(?=x)"}}, want: one(RulePattern, ReasonInvalidPattern)},
+		"longest pattern":                 {rules: []Rule{{Name: "K", Pattern: strings.Repeat("x", MaxPatternBytes)}}},
+		"pattern is too long": {
+			rules: []Rule{{Name: "K", Pattern: strings.Repeat("x", MaxPatternBytes+1)}}, want: one(RulePattern, ReasonInvalidPattern),
+		},
+		"unknown format":                 {rules: []Rule{{Name: "K", Format: "YAML"}}, want: one(RuleFormat, ReasonInvalidSpec)},
+		"TLS options for another format": {rules: []Rule{{Name: "K", Format: FormatPEM, TLS: &v1alpha1.TLSRule{}}}, want: one(RuleTLS, ReasonInvalidSpec)},
+		"unknown TLS use": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{Use: "Client"}}}, want: one(RuleTLS, ReasonInvalidSpec),
+		},
+		"private key in the same key": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{PrivateKey: "K"}}}, want: one(RuleTLS, ReasonInvalidSpec),
+		},
+		"invalid name for the private key": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{PrivateKey: "a b"}}}, want: one(RuleTLS, ReasonInvalidSpec),
+		},
+		"invalid host name": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{HostNames: []string{"a..b"}}}}, want: one(RuleTLS, ReasonInvalidSpec),
+		},
+		"host names, wildcards and addresses": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{HostNames: []string{"a.example", "*.b.example", "10.0.0.1", "2001:db8::1"}}}},
+		},
+		"negative warningDays": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{WarningDays: -1}}}, want: one(RuleTLS, ReasonInvalidSpec),
+		},
+		"host names for a CA bundle": {
+			rules: []Rule{{Name: "K", Format: FormatTLS, TLS: &v1alpha1.TLSRule{Use: TLSCA, HostNames: []string{"x"}}}}, want: one(RuleTLS, ReasonInvalidSpec),
+		},
+		"all violations are reported and sorted": {
+			rules: []Rule{{Name: "b", Format: "YAML", Pattern: "("}, {Name: "a", EnvName: "-"}},
+			want: []Violation{{Key: "a", Rule: RuleEnvName, Reason: ReasonInvalidSpec}, {Key: "b", Rule: RuleFormat, Reason: ReasonInvalidSpec},
+				{Key: "b", Rule: RulePattern, Reason: ReasonInvalidPattern}},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -86,11 +124,11 @@ func TestRuleTypes(t *testing.T) {
 		{Name: "b", NonEmpty: ptr(false), Pattern: "x", MaxLength: ptr(int32(1))},
 		{Name: "c", NonEmpty: ptr(false), Format: FormatTLS, PlainText: true},
 	})
-	want := []RuleType{RuleFormat, RuleMaxLength, RulePattern, RulePlainText, RuleRequired, RuleTLS}
+	want := []string{RuleFormat, RuleMaxLength, RulePattern, RulePlainText, RuleRequired, RuleTLS}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("RuleTypes(...): -want, +got:\n%s", diff)
 	}
-	if got := RuleTypes([]Rule{{Name: "a", MinLength: ptr(int32(1))}}); !cmp.Equal(got, []RuleType{RuleMinLength, RuleNonEmpty, RuleRequired}) {
+	if got := RuleTypes([]Rule{{Name: "a", MinLength: ptr(int32(1))}}); !cmp.Equal(got, []string{RuleMinLength, RuleNonEmpty, RuleRequired}) {
 		t.Errorf("RuleTypes(...): want defaults, got %v", got)
 	}
 }

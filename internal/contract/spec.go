@@ -1,10 +1,13 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/validate/content"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // Limits of a contract.
@@ -16,31 +19,16 @@ const (
 	MaxContainers = 16
 )
 
-// A Consumption is how containers must read a Secret into their environment. The default is
-// ConsumptionAny.
-type Consumption string
-
-// Ways of consumption.
+// How containers must read a Secret into their environment. The default is ConsumptionAny.
 const (
-	ConsumptionAny     Consumption = "Any"
-	ConsumptionEnvFrom Consumption = "EnvFrom"
-	ConsumptionEnvVars Consumption = "EnvVars"
+	ConsumptionAny     = "Any"
+	ConsumptionEnvFrom = "EnvFrom"
+	ConsumptionEnvVars = "EnvVars"
 )
 
 // InjectionEnvVars is the injection mode that adds a variable for each rule to the containers of the
 // workloads.
 const InjectionEnvVars = "EnvVars"
-
-// A Workload refers to an object with a pod template in the contract's namespace.
-type Workload struct {
-	APIVersion, Kind, Name string
-
-	// Containers that must consume the Secret. The default is all, without init containers.
-	Containers []string
-
-	IncludeInitContainers bool
-	Consumption           Consumption
-}
 
 // workloadKinds has the supported kinds by API version.
 var workloadKinds = map[string][]string{
@@ -49,7 +37,7 @@ var workloadKinds = map[string][]string{
 	"argoproj.io/v1alpha1": {"Rollout"},
 }
 
-// A Spec is the specification of a contract.
+// A Spec is a contract with its defaults, and without the optional sections of the API.
 type Spec struct {
 	// Secret is the name of the Secret.
 	Secret string
@@ -78,14 +66,45 @@ type Spec struct {
 	// RotatedAtAnnotation is the key of the annotation with the time of the last rotation.
 	RotatedAtAnnotation string
 
-	Policy Policy
+	Policy v1alpha1.Policy
 }
 
-// A Policy selects the optional checks that a contract requires.
-type Policy struct {
-	RequireExternalSecretReady bool
-	RequireWorkloadReference   bool
-	RequireRotationPolicy      bool
+// DefaultRotatedAtAnnotation is the default annotation with the time of a Secret's last rotation.
+const DefaultRotatedAtAnnotation = "terdut.ryuvia.com/rotated-at"
+
+// NewSpec converts a contract. The versions are the supported API versions of External Secrets.
+func NewSpec(p v1alpha1.ContractParameters, versions []string) Spec {
+	source, rotation := cmp.Or(p.ExternalSecretRef, &v1alpha1.ExternalSecretReference{}), cmp.Or(p.Rotation, &v1alpha1.RotationPolicy{})
+	s := Spec{
+		Secret: p.SecretRef.Name, Rules: p.RequiredKeys, Workloads: p.WorkloadRefs,
+		ExternalSecret: source.Name, ExternalSecretAPIVersion: source.APIVersion, SupportedExternalSecretVersions: versions,
+		RestartOnChange: rotation.RestartOnChange, RotatedAtAnnotation: cmp.Or(rotation.RotatedAtAnnotation, DefaultRotatedAtAnnotation),
+		InjectionMode: cmp.Or(p.Injection, &v1alpha1.Injection{}).Mode, Policy: *cmp.Or(p.Policy, &v1alpha1.Policy{}),
+	}
+	if rotation.MaxAge != nil {
+		d, _ := time.ParseDuration(*rotation.MaxAge) // After an error it is zero, which Check refuses.
+		s.MaxAge = &d
+	}
+	return s
+}
+
+// Sorted returns a copy with sorted lists. Their order has no meaning, and server-side apply can
+// change it.
+func Sorted(p v1alpha1.ContractParameters) v1alpha1.ContractParameters {
+	s := *p.DeepCopy()
+	slices.SortStableFunc(s.RequiredKeys, func(a, b v1alpha1.KeyRule) int { return cmp.Compare(a.Name, b.Name) })
+	for _, k := range s.RequiredKeys {
+		if k.TLS != nil {
+			slices.Sort(k.TLS.HostNames)
+		}
+	}
+	slices.SortStableFunc(s.WorkloadRefs, func(a, b v1alpha1.WorkloadReference) int {
+		return cmp.Or(cmp.Compare(a.APIVersion, b.APIVersion), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
+	})
+	for _, w := range s.WorkloadRefs {
+		slices.Sort(w.Containers)
+	}
+	return s
 }
 
 // Check validates the specification. It returns ReasonFeatureNotEnabled for features that are not

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 func TestSpecCheck(t *testing.T) {
@@ -15,19 +17,23 @@ func TestSpecCheck(t *testing.T) {
 			ExternalSecret: "shop-db", ExternalSecretAPIVersion: "external-secrets.io/v1", SupportedExternalSecretVersions: []string{"external-secrets.io/v1"},
 			Workloads: []Workload{{APIVersion: "apps/v1", Kind: "Deployment", Name: "shop", Containers: []string{"api"}, Consumption: ConsumptionEnvVars}},
 			MaxAge:    ptr(time.Hour), RotatedAtAnnotation: "terdut.ryuvia.com/rotated-at", InjectionMode: "Disabled",
-			Policy: Policy{RequireExternalSecretReady: true, RequireWorkloadReference: true, RequireRotationPolicy: true},
+			Policy: v1alpha1.Policy{RequireExternalSecretReady: true, RequireWorkloadReference: true, RequireRotationPolicy: true},
 		}
 	}
-	one := func(rule RuleType, reason Reason) []Violation { return []Violation{{"", rule, reason}} }
+	one := func(rule string, reason Reason) []Violation {
+		return []Violation{{Key: "", Rule: rule, Reason: reason}}
+	}
 	workloads := one(RuleWorkloadRefs, ReasonInvalidSpec)
 	cases := map[string]struct {
 		change func(s *Spec)
 		want   []Violation
 	}{
-		"everything configured and required":      {change: func(*Spec) {}},
-		"only a Secret and a rule":                {change: func(s *Spec) { *s = Spec{Secret: "a", Rules: s.Rules} }},
-		"Secret of another namespace":             {change: func(s *Spec) { s.Secret = "other/shop-db" }, want: one(RuleSecretRef, ReasonInvalidSpec)},
-		"invalid rule":                            {change: func(s *Spec) { s.Rules[0].Pattern = "(" }, want: []Violation{{"password", RulePattern, ReasonInvalidPattern}}},
+		"everything configured and required": {change: func(*Spec) {}},
+		"only a Secret and a rule":           {change: func(s *Spec) { *s = Spec{Secret: "a", Rules: s.Rules} }},
+		"Secret of another namespace":        {change: func(s *Spec) { s.Secret = "other/shop-db" }, want: one(RuleSecretRef, ReasonInvalidSpec)},
+		"invalid rule": {
+			change: func(s *Spec) { s.Rules[0].Pattern = "(" }, want: []Violation{{Key: "password", Rule: RulePattern, Reason: ReasonInvalidPattern}},
+		},
 		"unsupported version of External Secrets": {change: func(s *Spec) { s.ExternalSecretAPIVersion = "v1" }, want: one(RuleExternalSecretRef, ReasonInvalidSpec)},
 		"unsupported kind":                        {change: func(s *Spec) { s.Workloads[0].Kind = "ReplicaSet" }, want: workloads},
 		"kind of another group":                   {change: func(s *Spec) { s.Workloads[0].Kind = "CronJob" }, want: workloads},

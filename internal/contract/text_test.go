@@ -11,21 +11,23 @@ import (
 func TestInvisibleCharacters(t *testing.T) {
 	pem := "-----BEGIN THING-----\nQUJD\n-----END THING-----\n"
 	cases := map[string]struct {
-		format  Format
+		format  string
 		value   string
 		want    []Reason
 		warning bool
 	}{
-		"plain value":                   {value: "pw"},
-		"white space inside":            {value: "correct horse\nbattery\tstaple"},
-		"trailing newline":              {value: "pw\n", want: []Reason{ReasonTrailingNewline}},
-		"several trailing newlines":     {value: "pw\n\n", want: []Reason{ReasonTrailingNewline}},
-		"only a newline":                {value: "\n", want: []Reason{ReasonTrailingNewline}},
-		"trailing CRLF":                 {value: "pw\r\n", want: []Reason{ReasonTrailingCarriageReturn}},
-		"trailing carriage return":      {value: "pw\r", want: []Reason{ReasonTrailingCarriageReturn}},
-		"byte order mark":               {value: "\ufeffpw", want: []Reason{ReasonLeadingByteOrderMark}},
-		"UTF-16":                        {value: "\xff\xfep\x00w\x00", want: []Reason{ReasonLeadingByteOrderMark, ReasonNULByte, ReasonNotUTF8}},
-		"several mistakes":              {value: "\ufeff\"pw\" \n", want: []Reason{ReasonLeadingByteOrderMark, ReasonSurroundingQuotes, ReasonSurroundingSpace, ReasonTrailingNewline}},
+		"plain value":               {value: "pw"},
+		"white space inside":        {value: "correct horse\nbattery\tstaple"},
+		"trailing newline":          {value: "pw\n", want: []Reason{ReasonTrailingNewline}},
+		"several trailing newlines": {value: "pw\n\n", want: []Reason{ReasonTrailingNewline}},
+		"only a newline":            {value: "\n", want: []Reason{ReasonTrailingNewline}},
+		"trailing CRLF":             {value: "pw\r\n", want: []Reason{ReasonTrailingCarriageReturn}},
+		"trailing carriage return":  {value: "pw\r", want: []Reason{ReasonTrailingCarriageReturn}},
+		"byte order mark":           {value: "\ufeffpw", want: []Reason{ReasonLeadingByteOrderMark}},
+		"UTF-16":                    {value: "\xff\xfep\x00w\x00", want: []Reason{ReasonLeadingByteOrderMark, ReasonNULByte, ReasonNotUTF8}},
+		"several mistakes": {
+			value: "\ufeff\"pw\" \n", want: []Reason{ReasonLeadingByteOrderMark, ReasonSurroundingQuotes, ReasonSurroundingSpace, ReasonTrailingNewline},
+		},
 		"NUL byte":                      {value: "p\x00w", want: []Reason{ReasonNULByte}},
 		"Latin-1":                       {value: "p\xe4ss", want: []Reason{ReasonNotUTF8}},
 		"other scripts":                 {value: "пароль"},
@@ -63,7 +65,7 @@ func TestInvisibleCharacters(t *testing.T) {
 				if tc.warning {
 					list = &want.Warnings
 				}
-				*list = append(*list, Violation{"K", RulePlainText, r})
+				*list = append(*list, Violation{Key: "K", Rule: RulePlainText, Reason: r})
 			}
 			want.Violations = sorted(want.Violations)
 			if diff := cmp.Diff(want.Violations, got.Violations); diff != "" {

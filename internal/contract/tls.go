@@ -2,6 +2,7 @@ package contract
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/x509"
 	"encoding/pem"
@@ -11,6 +12,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 const (
@@ -28,44 +31,25 @@ const (
 	day = 24 * time.Hour
 )
 
-// A TLSUse is the purpose of certificates. The default is TLSServer.
-type TLSUse string
-
-// Uses of certificates.
+// Uses of certificates. The default is TLSServer.
 const (
 	// TLSServer is the certificate chain of a server. The leaf is first, and each certificate is
 	// issued by the next one. All of them must be valid now. The private key must belong to the
 	// leaf. Whether clients trust the chain is not checked.
-	TLSServer TLSUse = "Server"
+	TLSServer = "Server"
 
 	// TLSCA is a bundle of CA certificates in any order. At least one must be valid now.
 	// Certificates that are not from a CA must be self-signed.
-	TLSCA TLSUse = "CA"
+	TLSCA = "CA"
 )
 
-// TLS has options for FormatTLS.
-type TLS struct {
-	Use TLSUse
-
-	// PrivateKey is the name of the key with the private key of a server, in the same Secret. The
-	// default is tls.key. PKCS #1, PKCS #8 and SEC 1 are supported, without encryption.
-	PrivateKey string
-
-	// HostNames are DNS names, wildcards or IP addresses that the leaf of a server must cover.
-	HostNames []string
-
-	// WarningDays is how many days before its expiry a certificate causes a warning. Zero means
-	// never.
-	WarningDays int32
-}
-
-func (t *TLS) valid(name string) bool {
+func validTLS(t *v1alpha1.TLSRule, name string) bool {
 	if t.WarningDays < 0 || t.WarningDays > maxWarningDays {
 		return false
 	}
 	switch t.Use {
 	case TLSCA:
-		return t.PrivateKey == "" && len(t.HostNames) == 0
+		return len(t.HostNames) == 0 // PrivateKey is ignored, because it has a default.
 	case "", TLSServer:
 	default:
 		return false
@@ -81,7 +65,7 @@ func (t *TLS) valid(name string) bool {
 
 // privateKey returns the name of the key with the private key, or an empty string if the rule needs
 // none.
-func (r Rule) privateKey() string {
+func privateKey(r Rule) string {
 	switch {
 	case r.Format != FormatTLS || r.TLS != nil && r.TLS.Use == TLSCA:
 		return ""
@@ -104,19 +88,16 @@ func (f *findings) tls(r Rule, value []byte, readable, data map[string][]byte, n
 		return
 	}
 
-	options := TLS{}
-	if r.TLS != nil {
-		options = *r.TLS
-	}
+	options := *cmp.Or(r.TLS, &v1alpha1.TLSRule{})
 	if options.Use == TLSCA {
 		f.authorities(r.Name, certs, options, now)
 		return
 	}
 
 	reason = ReasonTLSPrivateKeyMissing
-	if key, ok := readable[r.privateKey()]; ok {
+	if key, ok := readable[privateKey(r)]; ok {
 		reason = matchKey(certs, key)
-	} else if _, ok := data[r.privateKey()]; ok {
+	} else if _, ok := data[privateKey(r)]; ok {
 		reason = ReasonNone // It is too large, which budget reports.
 	}
 	if reason != ReasonNone {
@@ -148,18 +129,16 @@ func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
 
 // chain checks the certificates of a server. Order and host names are checked only if the leaf is
 // first.
-func (f *findings) chain(key string, certs []*x509.Certificate, options TLS, now time.Time, leafFirst bool) {
+func (f *findings) chain(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time, leafFirst bool) {
 	leaf := certs[0]
 	end := leaf.NotAfter
 	for _, c := range certs {
 		if c.NotAfter.Before(end) {
 			end = c.NotAfter
 		}
-		if reason := validity(c, now); reason != ReasonNone {
+		if reason := f.validity(c, now); reason != ReasonNone {
 			f.violation(key, RuleTLS, reason)
 		}
-		f.changesAt(c.NotBefore, now)
-		f.changesAt(afterEnd(c.NotAfter), now)
 	}
 	f.expiry(key, end, options, now)
 
@@ -183,18 +162,16 @@ func (f *findings) chain(key string, certs []*x509.Certificate, options TLS, now
 }
 
 // authorities checks a bundle of CA certificates.
-func (f *findings) authorities(key string, certs []*x509.Certificate, options TLS, now time.Time) {
+func (f *findings) authorities(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time) {
 	end := certs[0].NotAfter
 	var invalid []Reason
 	for _, c := range certs {
 		if c.NotAfter.After(end) {
 			end = c.NotAfter
 		}
-		if reason := validity(c, now); reason != ReasonNone {
+		if reason := f.validity(c, now); reason != ReasonNone {
 			invalid = append(invalid, reason)
 		}
-		f.changesAt(c.NotBefore, now)
-		f.changesAt(afterEnd(c.NotAfter), now)
 		if !c.IsCA && !bytes.Equal(c.RawIssuer, c.RawSubject) {
 			f.violation(key, RuleTLS, ReasonTLSNotCA)
 		}
@@ -210,7 +187,7 @@ func (f *findings) authorities(key string, certs []*x509.Certificate, options TL
 }
 
 // expiry adds the expiry time of a value, and a warning if it is near.
-func (f *findings) expiry(key string, end time.Time, options TLS, now time.Time) {
+func (f *findings) expiry(key string, end time.Time, options v1alpha1.TLSRule, now time.Time) {
 	left := end.Sub(now)
 	f.certificates = append(f.certificates, Certificate{Key: key, NotAfter: end.UTC()})
 
@@ -230,10 +207,10 @@ func (f *findings) changesAt(t, now time.Time) {
 	}
 }
 
-// afterEnd returns the first time at which a certificate is expired. At NotAfter it is still valid.
-func afterEnd(notAfter time.Time) time.Time { return notAfter.Add(time.Nanosecond) }
-
-func validity(c *x509.Certificate, now time.Time) Reason {
+// validity returns ReasonNone if a certificate is valid now, and notes when that changes.
+func (f *findings) validity(c *x509.Certificate, now time.Time) Reason {
+	f.changesAt(c.NotBefore, now)
+	f.changesAt(c.NotAfter.Add(time.Nanosecond), now) // At NotAfter it is still valid.
 	switch {
 	case now.Before(c.NotBefore):
 		return ReasonTLSNotYetValid

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // A pair is a certificate and its private key.
@@ -101,11 +103,11 @@ func TestTLSMaterial(t *testing.T) {
 	broken := "-----BEGIN CERTIFICATE-----\nQUJD\n-----END CERTIFICATE-----\n"
 	key := pkcs8(t, leaf.key)
 	chain := leaf.pem() + other.pem() + root.pem()
-	ca := &TLS{Use: TLSCA}
+	ca := &v1alpha1.TLSRule{Use: TLSCA}
 
 	cases := map[string]struct {
 		crt, key  string
-		tls       *TLS
+		tls       *v1alpha1.TLSRule
 		at        time.Time
 		want      []Reason
 		warnings  []Reason
@@ -113,31 +115,42 @@ func TestTLSMaterial(t *testing.T) {
 		noEnd     bool
 		noFindPEM bool
 	}{
-		"chain":                                 {crt: chain, key: key, wantDays: 90},
-		"leaf only, SEC 1 key":                  {crt: leaf.pem(), key: sec1, wantDays: 90},
-		"key with EC parameters":                {crt: leaf.pem(), key: params + sec1, wantDays: 90},
-		"RSA, PKCS 1":                           {crt: rsaLeaf.pem(), key: pkcs1, wantDays: 90},
-		"RSA, PKCS 8":                           {crt: rsaLeaf.pem(), key: pkcs8(t, rsaKey), wantDays: 90},
-		"Ed25519":                               {crt: edLeaf.pem(), key: pkcs8(t, edKey), wantDays: 90},
-		"self-signed":                           {crt: self.pem(), key: pkcs8(t, self.key), wantDays: 30},
-		"key of another certificate":            {crt: chain, key: stranger, want: []Reason{ReasonTLSPrivateKeyMismatch}, wantDays: 90},
-		"key of another type":                   {crt: chain, key: pkcs1, want: []Reason{ReasonTLSPrivateKeyMismatch}, wantDays: 90},
-		"no private key":                        {crt: chain, want: []Reason{ReasonTLSPrivateKeyMissing}, wantDays: 90},
-		"text before the key":                   {crt: chain, key: "junk\n" + key, want: []Reason{ReasonTLSPrivateKeyInvalid}, wantDays: 90},
-		"encrypted key":                         {crt: chain, key: strings.ReplaceAll(key, "PRIVATE", "ENCRYPTED PRIVATE"), want: []Reason{ReasonTLSPrivateKeyInvalid}, wantDays: 90},
-		"root first":                            {crt: root.pem() + other.pem() + leaf.pem(), key: key, want: []Reason{ReasonTLSLeafNotFirst}, wantDays: 90},
-		"leaf of another key first":             {crt: fiveDays.pem() + leaf.pem(), key: key, want: []Reason{ReasonTLSLeafNotFirst}, wantDays: 5},
-		"chain out of order":                    {crt: leaf.pem() + root.pem() + other.pem(), key: key, want: []Reason{ReasonTLSChainOutOfOrder}, wantDays: 90},
-		"expired leaf":                          {crt: expired.pem() + root.pem(), key: pkcs8(t, expired.key), want: []Reason{ReasonTLSExpired}, wantDays: -1},
-		"before NotBefore":                      {crt: leaf.pem(), key: key, at: testNow.Add(-100*day - 1), want: []Reason{ReasonTLSNotYetValid}, wantDays: 190},
-		"at NotBefore":                          {crt: leaf.pem(), key: key, at: testNow.Add(-100 * day), wantDays: 190},
-		"at NotAfter":                           {crt: leaf.pem(), key: key, at: testNow.Add(90 * day), wantDays: 0},
-		"after NotAfter":                        {crt: leaf.pem(), key: key, at: testNow.Add(90*day + 1), want: []Reason{ReasonTLSExpired}, wantDays: -1},
-		"expires within warningDays":            {crt: fiveDays.pem(), key: pkcs8(t, fiveDays.key), tls: &TLS{WarningDays: 5}, warnings: []Reason{ReasonTLSExpiresSoon}, wantDays: 5},
-		"expires after warningDays":             {crt: fiveDays.pem(), key: pkcs8(t, fiveDays.key), tls: &TLS{WarningDays: 4}, wantDays: 5},
-		"host names match":                      {crt: chain, key: key, tls: &TLS{HostNames: []string{"a.example", "x.b.example", "*.b.example", "10.0.0.1"}}, wantDays: 90},
-		"host names do not match":               {crt: chain, key: key, tls: &TLS{HostNames: []string{"a.example", "c.example", "d.example"}}, want: []Reason{ReasonTLSHostNameMismatch}, wantDays: 90},
-		"common name is not a host name":        {crt: chain, key: key, tls: &TLS{HostNames: []string{"leaf"}}, want: []Reason{ReasonTLSHostNameMismatch}, wantDays: 90},
+		"chain":                      {crt: chain, key: key, wantDays: 90},
+		"leaf only, SEC 1 key":       {crt: leaf.pem(), key: sec1, wantDays: 90},
+		"key with EC parameters":     {crt: leaf.pem(), key: params + sec1, wantDays: 90},
+		"RSA, PKCS 1":                {crt: rsaLeaf.pem(), key: pkcs1, wantDays: 90},
+		"RSA, PKCS 8":                {crt: rsaLeaf.pem(), key: pkcs8(t, rsaKey), wantDays: 90},
+		"Ed25519":                    {crt: edLeaf.pem(), key: pkcs8(t, edKey), wantDays: 90},
+		"self-signed":                {crt: self.pem(), key: pkcs8(t, self.key), wantDays: 30},
+		"key of another certificate": {crt: chain, key: stranger, want: []Reason{ReasonTLSPrivateKeyMismatch}, wantDays: 90},
+		"key of another type":        {crt: chain, key: pkcs1, want: []Reason{ReasonTLSPrivateKeyMismatch}, wantDays: 90},
+		"no private key":             {crt: chain, want: []Reason{ReasonTLSPrivateKeyMissing}, wantDays: 90},
+		"text before the key":        {crt: chain, key: "junk\n" + key, want: []Reason{ReasonTLSPrivateKeyInvalid}, wantDays: 90},
+		"encrypted key": {
+			crt: chain, key: strings.ReplaceAll(key, "PRIVATE", "ENCRYPTED PRIVATE"), want: []Reason{ReasonTLSPrivateKeyInvalid}, wantDays: 90,
+		},
+		"root first":                {crt: root.pem() + other.pem() + leaf.pem(), key: key, want: []Reason{ReasonTLSLeafNotFirst}, wantDays: 90},
+		"leaf of another key first": {crt: fiveDays.pem() + leaf.pem(), key: key, want: []Reason{ReasonTLSLeafNotFirst}, wantDays: 5},
+		"chain out of order":        {crt: leaf.pem() + root.pem() + other.pem(), key: key, want: []Reason{ReasonTLSChainOutOfOrder}, wantDays: 90},
+		"expired leaf":              {crt: expired.pem() + root.pem(), key: pkcs8(t, expired.key), want: []Reason{ReasonTLSExpired}, wantDays: -1},
+		"before NotBefore":          {crt: leaf.pem(), key: key, at: testNow.Add(-100*day - 1), want: []Reason{ReasonTLSNotYetValid}, wantDays: 190},
+		"at NotBefore":              {crt: leaf.pem(), key: key, at: testNow.Add(-100 * day), wantDays: 190},
+		"at NotAfter":               {crt: leaf.pem(), key: key, at: testNow.Add(90 * day), wantDays: 0},
+		"after NotAfter":            {crt: leaf.pem(), key: key, at: testNow.Add(90*day + 1), want: []Reason{ReasonTLSExpired}, wantDays: -1},
+		"expires within warningDays": {
+			crt: fiveDays.pem(), key: pkcs8(t, fiveDays.key), tls: &v1alpha1.TLSRule{WarningDays: 5}, warnings: []Reason{ReasonTLSExpiresSoon}, wantDays: 5,
+		},
+		"expires after warningDays": {crt: fiveDays.pem(), key: pkcs8(t, fiveDays.key), tls: &v1alpha1.TLSRule{WarningDays: 4}, wantDays: 5},
+		"host names match": {
+			crt: chain, key: key, tls: &v1alpha1.TLSRule{HostNames: []string{"a.example", "x.b.example", "*.b.example", "10.0.0.1"}}, wantDays: 90,
+		},
+		"host names do not match": {
+			crt: chain, key: key, tls: &v1alpha1.TLSRule{HostNames: []string{"a.example", "c.example", "d.example"}}, want: []Reason{ReasonTLSHostNameMismatch},
+			wantDays: 90,
+		},
+		"common name is not a host name": {
+			crt: chain, key: key, tls: &v1alpha1.TLSRule{HostNames: []string{"leaf"}}, want: []Reason{ReasonTLSHostNameMismatch}, wantDays: 90,
+		},
 		"private key among the certificates":    {crt: leaf.pem() + key, key: key, want: []Reason{ReasonTLSUnexpectedBlock}, noEnd: true},
 		"invalid certificate":                   {crt: leaf.pem() + broken, key: key, want: []Reason{ReasonTLSCertificateInvalid}, noEnd: true},
 		"text before the certificate":           {crt: "subject=leaf\n" + leaf.pem(), key: key, want: []Reason{ReasonInvalidPEM}, noEnd: true, noFindPEM: true},
@@ -145,8 +158,10 @@ func TestTLSMaterial(t *testing.T) {
 		"CA bundle with an expired certificate": {crt: oldRoot.pem() + root.pem(), tls: ca, warnings: []Reason{ReasonTLSExpired}, wantDays: 1000},
 		"CA bundle without a valid certificate": {crt: oldRoot.pem(), tls: ca, want: []Reason{ReasonTLSExpired}, wantDays: -1},
 		"CA bundle with a leaf":                 {crt: root.pem() + leaf.pem(), tls: ca, want: []Reason{ReasonTLSNotCA}, wantDays: 1000},
-		"CA bundle expires within warningDays":  {crt: self.pem(), tls: &TLS{Use: TLSCA, WarningDays: 30}, warnings: []Reason{ReasonTLSExpiresSoon}, wantDays: 30},
-		"CA bundle with one certificate that expires soon": {crt: self.pem() + root.pem(), tls: &TLS{Use: TLSCA, WarningDays: 30}, wantDays: 1000},
+		"CA bundle expires within warningDays": {
+			crt: self.pem(), tls: &v1alpha1.TLSRule{Use: TLSCA, WarningDays: 30}, warnings: []Reason{ReasonTLSExpiresSoon}, wantDays: 30,
+		},
+		"CA bundle with one certificate that expires soon": {crt: self.pem() + root.pem(), tls: &v1alpha1.TLSRule{Use: TLSCA, WarningDays: 30}, wantDays: 1000},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -166,7 +181,7 @@ func TestTLSMaterial(t *testing.T) {
 			list := func(reasons []Reason) []Violation {
 				v := []Violation{}
 				for _, r := range reasons {
-					v = append(v, Violation{"tls.crt", rule, r})
+					v = append(v, Violation{Key: "tls.crt", Rule: rule, Reason: r})
 				}
 				return v
 			}
@@ -186,7 +201,7 @@ func TestTLSMaterial(t *testing.T) {
 	}
 
 	t.Run("next change", func(t *testing.T) {
-		rules := []Rule{{Name: "tls.crt", Format: FormatTLS, TLS: &TLS{WarningDays: 10}}}
+		rules := []Rule{{Name: "tls.crt", Format: FormatTLS, TLS: &v1alpha1.TLSRule{WarningDays: 10}}}
 		data := map[string][]byte{"tls.crt": []byte(chain), "tls.key": []byte(key)}
 		// The result changes at each of these times, and the previous result announces it.
 		moments := []time.Time{testNow.Add(-100 * day), testNow.Add(80 * day), testNow.Add(90*day + 1)}

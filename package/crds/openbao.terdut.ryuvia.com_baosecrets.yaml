@@ -382,7 +382,8 @@ spec:
                         description: Namespace of the owning object.
                         type: string
                       otherCluster:
-                        description: OtherCluster is true if the object is in another cluster.
+                        description: OtherCluster is true if the object is in another
+                          cluster.
                         type: boolean
                       uid:
                         description: UID of the owning object.

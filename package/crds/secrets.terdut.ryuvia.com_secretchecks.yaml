@@ -699,6 +699,8 @@ spec:
                                   Reasons why the use may be a mistake: OptionalReferenceNotAllowed, KeyNotProjected,
                                   KeyNotPortable or KeyNotFound.
                                 items:
+                                  description: A ConditionReason represents the reason
+                                    a resource is in a condition.
                                   type: string
                                 type: array
                             required:

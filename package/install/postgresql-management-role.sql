@@ -9,6 +9,9 @@
 --
 -- You can choose another name. Store the user name and the password in the Secret of the
 -- ProviderConfig or ClusterProviderConfig.
+--
+-- Hosted servers can refuse a GRANT. That is only a warning: the provider reports a privilege that
+-- it needs.
 
 -- Part 1: required.
 --
@@ -27,17 +30,26 @@ CREATE ROLE terdut_admin LOGIN INHERIT CREATEDB CREATEROLE NOSUPERUSER NOREPLICA
 --
 -- The provider uses the database of the provider config (default: postgres) to find or create the
 -- registry database.
-GRANT CONNECT ON DATABASE postgres TO terdut_admin;
+DO $$ BEGIN
+  GRANT CONNECT ON DATABASE postgres TO terdut_admin;
+EXCEPTION WHEN OTHERS THEN RAISE WARNING 'cannot grant CONNECT ON DATABASE postgres: %', SQLERRM;
+END $$;
 -- The system identifier shows whether the server was replaced, see IdentityChanged in the
 -- operations guide.
-GRANT EXECUTE ON FUNCTION pg_catalog.pg_control_system() TO terdut_admin;
+DO $$ BEGIN
+  GRANT EXECUTE ON FUNCTION pg_catalog.pg_control_system() TO terdut_admin;
+EXCEPTION WHEN OTHERS THEN RAISE WARNING 'cannot grant EXECUTE ON FUNCTION pg_catalog.pg_control_system(): %', SQLERRM;
+END $$;
 
 -- Part 3: optional, for terminateConnections.
 --
 -- Without it, the provider can only terminate sessions of the owner role before it drops a
 -- database. It reports other sessions, for example of a monitor or a pooler. Only a superuser can
 -- terminate sessions of superusers.
-GRANT pg_signal_backend TO terdut_admin;
+DO $$ BEGIN
+  GRANT pg_signal_backend TO terdut_admin;
+EXCEPTION WHEN OTHERS THEN RAISE WARNING 'cannot grant pg_signal_backend: %', SQLERRM;
+END $$;
 
 -- Part 4: optional, for the adoption of roles that were created manually, on PostgreSQL 16 or
 -- later. For each role:

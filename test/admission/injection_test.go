@@ -72,7 +72,7 @@ func TestInjection(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		return mg.Status.AtProvider.WorkloadStatuses[0].Injection.Reason
+		return string(mg.Status.AtProvider.WorkloadStatuses[0].Injection.Reason)
 	}
 	nothing := func() {}
 

@@ -17,6 +17,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -152,7 +153,8 @@ func providerWrites(t *testing.T, provider client.Client) {
 	must("create the lease", lease.Create(ctx, resourcelock.LeaderElectionRecord{HolderIdentity: "pod", LeaseDurationSeconds: 15}))
 	must("renew the lease", lease.Update(ctx, resourcelock.LeaderElectionRecord{HolderIdentity: "pod", LeaseDurationSeconds: 15}))
 
-	event := &corev1.Event{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", GenerateName: "orders."}, InvolvedObject: corev1.ObjectReference{Namespace: "shop", Name: "orders"}}
+	event := &corev1.Event{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", GenerateName: "orders."}, InvolvedObject: corev1.ObjectReference{Namespace: "shop",
+		Name: "orders"}}
 	must("send an event", provider.Create(ctx, event))
 	counted := event.DeepCopy()
 	counted.Count = 2

@@ -54,7 +54,7 @@ func retainedOf(t *testing.T, ns string) (databases, records int) {
 		case !strings.HasPrefix(l.Owner, ns+"/"):
 		case l.Kind == "Database":
 			databases++
-		case l.Kind == "Record":
+		case l.Kind == "KVSecret":
 			records++
 		}
 	}

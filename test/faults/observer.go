@@ -16,6 +16,7 @@ import (
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
 // observedKinds are the kinds whose conditions are checked.
@@ -91,7 +92,7 @@ func (o *observer) check(ctx context.Context, u *unstructured.Unstructured) {
 	for _, c := range conditions {
 		m, _ := c.(map[string]any)
 		// SecretProjected repeats the reasons of External Secrets.
-		if m["status"] != "True" && m["type"] != terdutv1alpha1.TypeSecretProjected && !o.documented[fmt.Sprint(m["reason"])] {
+		if m["status"] != "True" && m["type"] != terdutv1alpha1.TypeSecretProjected && !documented(fmt.Sprint(m["reason"])) {
 			o.violate("%s has %v=%v with an undocumented reason %v: %v", u.GetKind(), m["type"], m["status"], m["reason"], m["message"])
 		}
 	}
@@ -148,4 +149,11 @@ func conditionsOf(u *unstructured.Unstructured) string {
 		}
 	}
 	return strings.Join(out, "; ")
+}
+
+// documented reports whether the catalogue has a reason.
+func documented(reason string) bool {
+	return slices.ContainsFunc(reasons.Tables, func(t *reasons.Table) bool {
+		return slices.ContainsFunc(t.Entries, func(e reasons.Entry) bool { return slices.Contains(e.Names, reason) })
+	})
 }

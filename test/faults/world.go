@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"path/filepath"
-	"regexp"
 	"strconv"
 	"time"
 
@@ -19,36 +17,22 @@ import (
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
-	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 )
 
 // A world is a control plane whose provider reaches its servers through proxies. Crossplane,
 // External Secrets and this command connect directly.
 type world struct {
-	p        *product.Product
-	injector *injector
-	pg       *pgProxy
-	kv, api  *httpProxy
-	watch    client.WithWatch
-	// documented has the condition reasons of the operations page, and all other words in code
-	// style there.
-	documented  map[string]bool
+	p           *product.Product
+	injector    *injector
+	pg          *pgProxy
+	kv, api     *httpProxy
+	watch       client.WithWatch
 	waitTimeout time.Duration
 }
 
 func startWorld(ctx context.Context, dir string, waitTimeout time.Duration) (*world, error) {
-	w := &world{injector: newInjector(), waitTimeout: waitTimeout, documented: map[string]bool{}}
-	root, err := toolchain.Root(ctx)
-	if err != nil {
-		return nil, err
-	}
-	page, err := os.ReadFile(filepath.Join(root, "docs", "operations.md"))
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the operations page: %w", err)
-	}
-	for _, m := range regexp.MustCompile("`([A-Z][A-Za-z]+)`").FindAllStringSubmatch(string(page), -1) {
-		w.documented[m[1]] = true
-	}
+	w := &world{injector: newInjector(), waitTimeout: waitTimeout}
+	var err error
 	w.p, err = product.Start(ctx, product.Options{
 		// Each Tenant changes many times within seconds, which Crossplane would throttle.
 		Plane:        local.Options{Dir: dir, Keep: true, Progress: os.Stderr, CrossplaneArgs: []string{"--circuit-breaker-burst=100000"}},

@@ -117,8 +117,8 @@ func TestConditions(t *testing.T) {
 	cases := map[string]struct {
 		reason, kind, status, want string
 	}{
-		"Managed":   {"The field has a link.", "Team", field, "| `status.conditions` | list of conditions | | | See [conditions and reasons](../operations.md#team). |"},
-		"Composite": {"Crossplane adds the conditions, so the schema does not have them.", "Tenant", "ready: {type: boolean}", "`status.conditions`: see [conditions and reasons](../operations.md#tenant)"},
+		"Managed":   {"The field has a link.", "Team", field, "| `status.conditions` | list of conditions | | | See [conditions and reasons](reasons.md#team). |"},
+		"Composite": {"Crossplane adds the conditions, so the schema does not have them.", "Tenant", "ready: {type: boolean}", "`status.conditions`: see [conditions and reasons](reasons.md#tenant)"},
 		"Unknown":   {"There is no link for this kind.", "Widget", field, ""},
 	}
 	for name, tc := range cases {

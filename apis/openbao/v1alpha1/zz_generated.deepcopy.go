@@ -198,6 +198,7 @@ func (in *BaoSecretObservation) DeepCopyInto(out *BaoSecretObservation) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	out.RecordedOwner = in.RecordedOwner
 	if in.Access != nil {
 		in, out := &in.Access, &out.Access
 		*out = new(AccessObservation)

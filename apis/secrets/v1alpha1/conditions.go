@@ -3,7 +3,7 @@ package v1alpha1
 import xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 // Condition types of a SecretCheck and a SecretContract. A check that the contract does not
-// configure is True with reason NotConfigured. docs/secretcontract.md explains all reasons.
+// configure is True with reason NotConfigured. docs/reference/reasons.md explains all reasons.
 const (
 	// TypeSecretExists is true when the Secret exists.
 	TypeSecretExists xpv2.ConditionType = "SecretExists"

@@ -1,6 +1,10 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+)
 
 // The types in this file must not contain a value of a Secret, its length or a hash of it.
 
@@ -25,7 +29,7 @@ type Finding struct {
 	// Rule that does not match.
 	Rule string `json:"rule"`
 	// Reason why the rule does not match.
-	Reason string `json:"reason"`
+	Reason xpv2.ConditionReason `json:"reason"`
 }
 
 // A WorkloadFinding is a reason why a workload does not use the Secret as the contract requires.
@@ -33,7 +37,7 @@ type WorkloadFinding struct {
 	// Path of the field in the Pod template.
 	Path string `json:"path"`
 	// Reason why this field does not match the contract.
-	Reason string `json:"reason"`
+	Reason xpv2.ConditionReason `json:"reason"`
 }
 
 // A WorkloadUse is a field of a Pod template that uses the Secret. It is for information only.
@@ -48,13 +52,13 @@ type WorkloadUse struct {
 	// Reasons why the use may be a mistake: OptionalReferenceNotAllowed, KeyNotProjected,
 	// KeyNotPortable or KeyNotFound.
 	// +optional
-	Reasons []string `json:"reasons,omitempty"`
+	Reasons []xpv2.ConditionReason `json:"reasons,omitempty"`
 }
 
 // A RestartStatus reports whether a workload needs a restart to use the current values.
 type RestartStatus struct {
 	// Reason is the progress of the restart, or the reason why there is none.
-	Reason string `json:"reason"`
+	Reason xpv2.ConditionReason `json:"reason"`
 	// Time is when the provider last restarted the workload.
 	// +optional
 	Time *metav1.Time `json:"time,omitempty"`
@@ -63,7 +67,7 @@ type RestartStatus struct {
 // An InjectionStatus reports whether a workload has the variables that the contract adds.
 type InjectionStatus struct {
 	// Reason is VariablesPresent, or the reason why the workload does not have all variables.
-	Reason string `json:"reason"`
+	Reason xpv2.ConditionReason `json:"reason"`
 	// Variables that the workload must approve, in the format CONTAINER/VARIABLE=SECRET/KEY. Only the
 	// first 64 are listed.
 	// +optional
@@ -81,7 +85,7 @@ type WorkloadStatus struct {
 	// Configured is true when all selected containers use the Secret as the contract requires.
 	Configured bool `json:"configured"`
 	// Reason for the value of configured.
-	Reason string `json:"reason"`
+	Reason xpv2.ConditionReason `json:"reason"`
 	// Containers that were checked.
 	// +optional
 	Containers []string `json:"containers,omitempty"`

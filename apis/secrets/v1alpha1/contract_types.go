@@ -1,6 +1,10 @@
 package v1alpha1
 
-import commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+import (
+	"cmp"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+)
 
 // A TLSRule configures the check of certificates.
 type TLSRule struct {
@@ -83,6 +87,12 @@ type KeyRule struct {
 	// +optional
 	TLS *TLSRule `json:"tls,omitempty"`
 }
+
+// IsRequired reports whether the key must exist.
+func (r KeyRule) IsRequired() bool { return r.Required == nil || *r.Required }
+
+// Variable returns the name of the environment variable for the key.
+func (r KeyRule) Variable() string { return cmp.Or(r.EnvName, r.Name) }
 
 // An ExternalSecretReference names an ExternalSecret in the same namespace.
 type ExternalSecretReference struct {

@@ -8,6 +8,7 @@
 package v1alpha1
 
 import (
+	"github.com/crossplane/crossplane/apis/v2/core/v2"
 	runtime "k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -653,7 +654,7 @@ func (in *WorkloadUse) DeepCopyInto(out *WorkloadUse) {
 	*out = *in
 	if in.Reasons != nil {
 		in, out := &in.Reasons, &out.Reasons
-		*out = make([]string, len(*in))
+		*out = make([]v2.ConditionReason, len(*in))
 		copy(*out, *in)
 	}
 }

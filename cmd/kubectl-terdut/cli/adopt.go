@@ -5,25 +5,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/diagnosis"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
@@ -35,316 +32,264 @@ func (c *command) adopt() *cobra.Command {
 	adopt := &cobra.Command{
 		Use:   "adopt KIND/NAME",
 		Short: "Give an object the data that a deleted object left behind",
-		Long: "Give a Tenant or SecretContract with the reason Conflict the database, role and record that a deleted object left behind.\n\n" +
-			"The command adds the administrator's consent to the provider configs, waits until the object is Ready, and removes the consent.\n" +
-			"It refuses data whose owner still exists. Data of an owner with another name or namespace needs the flag --from. You need the right to update the provider configs.\n\n" +
+		Long: "Give a Tenant or SecretContract with the reason Conflict the database, role and KV secret that a deleted object left behind.\n\n" +
+			"The command adds entries to spec.adoptions of the provider configs, waits until the object is Ready, and removes them.\n" +
+			"It refuses data whose owner still exists. Data of an owner with another name or namespace needs the flag --from.\n" +
+			"You need the permission to update the provider configs.\n\n" +
 			"Exit codes: 0 the object is Ready with the data, 1 it is not Ready, 2 the command failed.",
 		Example: "  kubectl terdut adopt -n shop tenant/orders\n  kubectl terdut adopt -n shop tenant/orders --dry-run",
 		Args:    cobra.ExactArgs(1),
 
 		ValidArgsFunction: c.completeObjects,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			kube, namespace, err := c.connect()
-			if err != nil {
-				return err
-			}
-			o, err := find(cmd.Context(), kube, namespace, args[0])
+		RunE: c.connected(func(ctx context.Context, args []string) error {
+			o, err := objects.Find(ctx, c.kube, c.namespace, args[0])
 			if err != nil {
 				return err
 			}
 			if dryRun {
-				all, err := consents(cmd.Context(), kube, o, from)
-				if err != nil {
-					return err
-				}
-				if all, err = withRecords(cmd.Context(), kube, o, all); err != nil {
-					return err
-				}
-				return c.printConsents(all)
+				return c.printAdoptions(ctx, o, from)
 			}
-			return c.handOver(cmd.Context(), kube, o, from, timeout)
-		},
+			return c.handOver(ctx, o, from, timeout)
+		}),
 	}
 	adopt.Flags().BoolVar(&dryRun, "dry-run", false, "Print the entries for the provider configs, for example for GitOps, and change nothing.")
 	adopt.Flags().StringVar(&from, "from", "", "The deleted owner of the data, as NAMESPACE/NAME, if it had another name than the object.")
-	adopt.Flags().DurationVar(&timeout, "timeout", timeout, "How long to wait until the object is Ready. The consent stays if it is not.")
+	adopt.Flags().DurationVar(&timeout, "timeout", timeout, "How long to wait until the object is Ready. The entries stay if it is not.")
 	return adopt
 }
 
-// A consent is an entry in spec.adoptions of a provider config.
-type consent struct {
-	config *object
-	// key is the field that names the external resource, database or path.
-	key   string
-	entry map[string]any
-	// owner is the namespace/name of the deleted owner.
-	owner string
+// An adoption is an entry in spec.adoptions of a provider config.
+type adoption struct {
+	config *objects.Object
+	// field is database or path, and name its value.
+	field, name string
+	from        commonv1alpha1.RecordedOwner
+	to          string
 }
 
-// adoptable returns the parts whose external resources can be handed over.
-func adoptable(o *object) []*object {
-	return slices.Concat(o.all(postgresqlv1alpha1.PGDatabaseKind), o.all(openbaov1alpha1.BaoSecretKind))
-}
-
-// isComplete reports whether the object is Ready, with all its additional logins. They need the
-// consent for the database too.
-func (o *object) isComplete() bool {
-	logins := o.condition(v1alpha1.TypeLoginsReady)
-	return o.isReady() && (logins.Type == "" || logins.Status == metav1.ConditionTrue)
-}
-
-// newConsent returns the consent that gives the external resource of a part to an object, without
-// its previous owner.
-func newConsent(ctx context.Context, kube client.Reader, o, part *object) (consent, error) {
-	config, err := configOf(ctx, kube, part)
-	key := "path"
-	if part.GetKind() == postgresqlv1alpha1.PGDatabaseKind {
-		key = "database"
+// newAdoption returns the adoption that gives the external resource of a managed resource to an object.
+func (c *command) newAdoption(ctx context.Context, o, mg *objects.Object) (adoption, error) {
+	config, err := mg.Config(ctx, c.kube)
+	a := adoption{config: config, name: externalName(mg), to: o.GetNamespace() + "/" + o.GetName()}
+	a.field, a.from = "path", objects.Field[commonv1alpha1.RecordedOwner](mg, "status", "atProvider", "recordedOwner")
+	if mg.GetKind() == postgresqlv1alpha1.PGDatabaseKind {
+		a.field, a.from = "database", objects.Field[commonv1alpha1.RecordedOwner](mg, "status", "atProvider", "registry", "recordedOwner")
 	}
-	return consent{config: config, key: key, entry: map[string]any{key: externalName(part), "to": o.GetNamespace() + "/" + o.GetName()}}, err
+	return a, err
 }
 
-// String returns the external resource and the provider config.
-func (c consent) String() string {
-	return fmt.Sprintf("%s %q in %s", c.key, c.entry[c.key], c.config.title())
+func (a adoption) String() string {
+	return fmt.Sprintf("%s %q in %s", a.field, a.name, a.config.Title())
 }
 
-// handOver adds each consent that the object needs until it is Ready. The record of a Tenant is
+func (a adoption) previousOwner() string { return a.from.Namespace + "/" + a.from.Name }
+
+func (a adoption) entry() any { return map[string]any{a.field: a.name, "from": a.from.UID, "to": a.to} }
+
+// adoptable returns the managed resources whose external resources can be handed over.
+func adoptable(o *objects.Object) []*objects.Object {
+	return slices.Concat(o.All(postgresqlv1alpha1.PGDatabaseKind), o.All(openbaov1alpha1.BaoSecretKind))
+}
+
+// externalName returns the name of the database, or the path of the KV secret with its mount.
+func externalName(o *objects.Object) string {
+	if o.GetKind() == openbaov1alpha1.BaoSecretKind {
+		return o.Text("status", "atProvider", "mount") + "/" + o.Text("status", "atProvider", "path")
+	}
+	return cmp.Or(o.Text("spec", "forProvider", "database"), o.GetAnnotations()["crossplane.io/external-name"], o.GetName())
+}
+
+// readyWithLogins reports whether the object and its additional logins are Ready. The logins need the
+// adoption of the database too.
+func readyWithLogins(o *objects.Object) bool {
+	logins := o.Condition(v1alpha1.TypeLoginsReady)
+	return o.IsReady() && (logins.Type == "" || logins.Status == metav1.ConditionTrue)
+}
+
+// handOver adds each adoption that the object needs until it is Ready. The KV secret of a Tenant is
 // checked only after its database was adopted.
-func (c *command) handOver(ctx context.Context, kube client.Client, o *object, from string, timeout time.Duration) error {
-	var given []consent
-	for deadline := time.Now().Add(timeout); !o.isComplete(); {
-		needed, err := consents(ctx, kube, o, from)
+func (c *command) handOver(ctx context.Context, o *objects.Object, from string, timeout time.Duration) error {
+	added := map[string]bool{}
+	for deadline := time.Now().Add(timeout); !readyWithLogins(o); {
+		needed, err := c.neededAdoptions(ctx, o, from)
 		if err != nil {
 			return err
 		}
-		added := false
-		for _, n := range needed {
-			if slices.ContainsFunc(given, func(g consent) bool { return g.String() == n.String() }) {
-				continue // The provider has not processed it yet.
-			}
-			if _, err := updateAdoptions(ctx, kube, n, true); err != nil {
+		needed = slices.DeleteFunc(needed, func(a adoption) bool { return added[a.String()] })
+		for _, a := range needed {
+			if _, err := c.updateAdoptions(ctx, a, true); err != nil {
 				return err
 			}
-			_, _ = fmt.Fprintf(c.Out, "Allowed %s.\n", n)
-			given, added = append(given, n), true
+			c.printf("Allowed %s.\n", a)
+			added[a.String()] = true
 		}
 		switch {
-		case len(given) == 0:
-			return fmt.Errorf("%s has no conflict with retained data: run kubectl terdut explain", o.title())
-		case !added && time.Now().After(deadline):
-			_, _ = fmt.Fprintf(c.Out, "\n%s", c.explanation(ctx, kube, o).text(c.Now()))
+		case len(added) == 0:
+			return fmt.Errorf("%s has no conflict with retained data: run kubectl terdut explain", o.Title())
+		case len(needed) == 0 && time.Now().After(deadline):
+			c.printf("\n%s", diagnosis.Explain(ctx, c.kube, o, c.Now()))
 			return exit(exitProblem)
-		case !added:
+		case len(needed) == 0:
 			select {
 			case <-ctx.Done():
 				return errors.New("interrupted: the provider configs still have the entries. To continue, run the command again")
 			case <-time.After(adoptInterval):
 			}
 		}
-		if o, err = read(ctx, kube, o.GroupVersionKind(), client.ObjectKeyFromObject(o)); err != nil {
-			return fmt.Errorf("cannot read the object again: %w", err)
+		if o, err = o.Reload(ctx, c.kube); err != nil {
+			return err
 		}
 	}
-	// An earlier run can have been interrupted, so the entries are not only those of this run.
-	removed := false
-	for _, part := range adoptable(o) {
-		n, err := newConsent(ctx, kube, o, part)
+	return c.removeAdoptions(ctx, o)
+}
+
+// removeAdoptions removes all entries for an object, also those of an interrupted run.
+func (c *command) removeAdoptions(ctx context.Context, o *objects.Object) error {
+	state := "is Ready already"
+	for _, mg := range adoptable(o) {
+		a, err := c.newAdoption(ctx, o, mg)
 		if err != nil {
 			return err
 		}
-		changed, err := updateAdoptions(ctx, kube, n, false)
-		if err != nil {
+		if found, err := c.updateAdoptions(ctx, a, false); err != nil {
 			return err
+		} else if found {
+			state = "is Ready with the retained data. The entries were removed from the provider configs again"
 		}
-		removed = removed || changed
 	}
-	if !removed {
-		_, _ = fmt.Fprintf(c.Out, "%s is Ready already.\n", o.title())
-		return nil
-	}
-	_, _ = fmt.Fprintf(c.Out, "%s is Ready with the retained data. The entries were removed from the provider configs again.\n", o.title())
+	c.printf("%s %s.\n", o.Title(), state)
 	return nil
 }
 
-// consents returns what an administrator has to allow for the object's current conflicts. Users can
-// choose names, and so the data of any deleted owner. They only get that of an earlier object with
-// the same namespace and name, unless the administrator names another owner.
-func consents(ctx context.Context, kube client.Reader, o *object, from string) ([]consent, error) {
-	if !o.isComposite() && metav1.GetControllerOf(o) != nil {
-		return nil, fmt.Errorf("%s belongs to %s: name that object", o.title(), metav1.GetControllerOf(o).Name)
+// neededAdoptions returns the adoptions for the object's current conflicts. Users can choose names,
+// and so the data of any deleted owner. They only get that of an earlier object with the same
+// namespace and name, unless the administrator names another owner.
+func (c *command) neededAdoptions(ctx context.Context, o *objects.Object, from string) ([]adoption, error) {
+	if !o.IsComposite() && metav1.GetControllerOf(o) != nil {
+		return nil, fmt.Errorf("%s belongs to %s: name that object", o.Title(), metav1.GetControllerOf(o).Name)
 	}
-	var out []consent
-	for _, part := range adoptable(o) {
-		if part.condition(typeReady).Reason != v1alpha1.ReasonConflict {
+	var out []adoption
+	for _, mg := range adoptable(o) {
+		if mg.Condition(objects.Ready).Reason != v1alpha1.ReasonConflict {
 			continue
 		}
-		n, err := newConsent(ctx, kube, o, part)
+		a, err := c.newAdoption(ctx, o, mg)
 		if err != nil {
 			return nil, err
 		}
-		owner := recordedOwner(part)
-		name, uid := owner.Namespace+"/"+owner.Name, owner.UID
-		if owner.OtherCluster {
-			return nil, fmt.Errorf("cannot hand over %s: it belongs to %s in another cluster, where it can be in use. If you have moved the objects of that cluster to this one, see %s",
-				n, name, reasons.Page("restore.md#restored-servers"))
+		if err := c.verifyOwnerDeleted(ctx, mg, a); err != nil {
+			return nil, fmt.Errorf("cannot hand over %s: %w", a, err)
 		}
-		if uid == "" {
-			return nil, fmt.Errorf("cannot hand over %s, because no deleted owner is recorded for it. %s reports: %s", n, part.title(), part.condition(typeReady).Message)
+		if owner := a.previousOwner(); owner != a.to && owner != from {
+			return nil, fmt.Errorf("%s has the data of %s, which is another object. If the users of %s may have this data, add --from=%s", a, owner, o.Title(), owner)
 		}
-		if err := ownerDeleted(ctx, kube, part, name, types.UID(uid)); err != nil {
-			return nil, fmt.Errorf("cannot hand over %s: %w", n, err)
-		}
-		if name != n.entry["to"] && name != from {
-			return nil, fmt.Errorf("%s has the data of %s, which is another object. If the users of %s may have this data, add --from=%s", n, name, o.title(), name)
-		}
-		n.owner, n.entry["from"] = name, uid
-		out = append(out, n)
+		out = append(out, a)
 	}
 	return out, nil
 }
 
-// withRecords adds the consents for the records of a Tenant and its additional logins that have no
-// BaoSecret yet. The Tenant creates the BaoSecrets only after its database was adopted. An entry for a
-// record that does not exist has no effect.
-func withRecords(ctx context.Context, kube client.Reader, o *object, all []consent) ([]consent, error) {
-	to := o.GetNamespace() + "/" + o.GetName()
-	i := slices.IndexFunc(all, func(n consent) bool { return n.owner == to })
-	if i < 0 || o.GetKind() != v1alpha1.TenantGroupVersionKind.Kind {
-		return all, nil // Records of an owner with another name have other paths.
-	}
-	name := o.text("spec", "baoRef", "name")
-	config, err := read(ctx, kube, openbaov1alpha1.SchemeGroupVersion.WithKind("ClusterProviderConfig"), types.NamespacedName{Name: name})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read ClusterProviderConfig %q of OpenBao: %w", name, err)
-	}
-	paths := []string{config.text("spec", "mount") + "/tenants/" + to}
-	logins, _, _ := unstructured.NestedSlice(o.Object, "spec", "logins")
-	for _, l := range logins {
-		if login, ok := l.(map[string]any); ok {
-			paths = append(paths, fmt.Sprintf("%s/%s", paths[0], login["name"]))
-		}
-	}
-	for _, path := range paths {
-		if !slices.ContainsFunc(o.all(openbaov1alpha1.BaoSecretKind), func(s *object) bool { return externalName(s) == path }) {
-			all = append(all, consent{config: config, key: "path", entry: map[string]any{"path": path, "from": all[i].entry["from"], "to": to}})
-		}
-	}
-	return all, nil
-}
-
-// externalName returns the name of the database, or the path of the record with its mount.
-func externalName(o *object) string {
-	if o.GetKind() == openbaov1alpha1.BaoSecretKind {
-		return o.text("status", "atProvider", "mount") + "/" + o.text("status", "atProvider", "path")
-	}
-	return cmp.Or(o.text("spec", "forProvider", "database"), o.GetAnnotations()["crossplane.io/external-name"], o.GetName())
-}
-
-// ownerDeleted returns an error if the recorded owner of the data still exists, or if that is
+// verifyOwnerDeleted returns an error if the recorded owner of the data still exists, or if that is
 // unknown. The owner can be a composite resource of any kind, so its managed resource counts too.
-func ownerDeleted(ctx context.Context, kube client.Reader, part *object, owner string, uid types.UID) error {
-	namespace, name, _ := strings.Cut(owner, "/")
-	for _, k := range composites() {
-		u := &unstructured.Unstructured{}
-		u.SetGroupVersionKind(k.GroupVersionKind)
-		err := kube.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, u)
-		if err != nil && !kerrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
-			return fmt.Errorf("cannot verify that its owner %s was deleted: %w", owner, err)
-		}
-		if err == nil && u.GetUID() == uid {
-			return fmt.Errorf("its owner %s %s still exists. Give the new object another name", k.Kind, owner)
+func (c *command) verifyOwnerDeleted(ctx context.Context, mg *objects.Object, a adoption) error {
+	switch {
+	case a.from.UID == "":
+		return fmt.Errorf("no deleted owner is recorded for it. %s reports: %s", mg.Title(), mg.Condition(objects.Ready).Message)
+	case a.from.OtherCluster:
+		return fmt.Errorf("it belongs to %s in another cluster, where it can be in use. If you have moved the objects of that cluster to this one, see %s",
+			a.previousOwner(), reasons.Page("restore.md#restored-servers"))
+	}
+	named, namedErr := objects.CompositesNamed(ctx, c.kube, a.from.Namespace, a.from.Name)
+	managed, managedErr := objects.List(ctx, c.kube, mg.GroupVersionKind(), client.InNamespace(a.from.Namespace))
+	if err := cmp.Or(namedErr, managedErr); err != nil {
+		return fmt.Errorf("cannot verify that its owner %s was deleted: %w", a.previousOwner(), err)
+	}
+	for _, o := range named {
+		if string(o.GetUID()) == a.from.UID {
+			return fmt.Errorf("its owner %s still exists. Give the new object another name", o.Title())
 		}
 	}
-	l := &unstructured.UnstructuredList{}
-	l.SetGroupVersionKind(part.GroupVersionKind())
-	if err := kube.List(ctx, l, client.InNamespace(namespace)); err != nil {
-		return fmt.Errorf("cannot verify that its owner %s was deleted: %w", owner, err)
-	}
-	for i := range l.Items {
-		o, _ := newObject(&l.Items[i])
-		sameServer := o.text("spec", "providerConfigRef", "name") == part.text("spec", "providerConfigRef", "name")
-		if o.GetUID() != part.GetUID() && sameServer && externalName(o) == externalName(part) && o.condition(typeReady).Reason != v1alpha1.ReasonConflict {
-			return fmt.Errorf("%s still manages it for %s. Give the new object another name", o.title(), owner)
+	for _, o := range managed {
+		sameServer := o.Text("spec", "providerConfigRef", "name") == a.config.GetName()
+		if o.GetUID() != mg.GetUID() && sameServer && externalName(o) == a.name && o.Condition(objects.Ready).Reason != v1alpha1.ReasonConflict {
+			return fmt.Errorf("%s still manages it for %s. Give the new object another name", o.Title(), a.previousOwner())
 		}
 	}
 	return nil
 }
 
-// updateAdoptions adds a consent to its provider config, or removes it. It reports whether the
+// updateAdoptions adds an adoption to its provider config, or removes it. It reports whether the
 // provider config had an entry for the same external resource and object.
-func updateAdoptions(ctx context.Context, kube client.Client, n consent, add bool) (found bool, err error) {
+func (c *command) updateAdoptions(ctx context.Context, a adoption, add bool) (found bool, err error) {
 	err = retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		u := &unstructured.Unstructured{}
-		u.SetGroupVersionKind(n.config.GroupVersionKind())
-		if err := kube.Get(ctx, client.ObjectKeyFromObject(n.config), u); err != nil {
-			return err
-		}
-		entries, _, err := unstructured.NestedSlice(u.Object, "spec", "adoptions")
+		config, err := a.config.Reload(ctx, c.kube)
 		if err != nil {
 			return err
 		}
-		before := len(entries)
-		entries = slices.DeleteFunc(entries, func(e any) bool {
-			m, ok := e.(map[string]any)
-			return ok && m[n.key] == n.entry[n.key] && (add || m["to"] == n.entry["to"])
-		})
-		found = len(entries) < before
+		entries := []any{}
+		for _, e := range objects.Field[[]map[string]any](config, "spec", "adoptions") {
+			if e[a.field] == a.name && (add || e["to"] == a.to) {
+				found = true
+			} else {
+				entries = append(entries, e)
+			}
+		}
 		if add {
-			entries = append(entries, n.entry)
+			entries = append(entries, a.entry())
 		} else if !found {
 			return nil
 		}
-		if err := unstructured.SetNestedSlice(u.Object, entries, "spec", "adoptions"); err != nil {
+		if err := unstructured.SetNestedSlice(config.Object, entries, "spec", "adoptions"); err != nil {
 			return err
 		}
-		return kube.Update(ctx, u)
+		return c.kube.Update(ctx, config.Unstructured)
 	})
 	if err != nil {
-		return false, fmt.Errorf("cannot update spec.adoptions of %s: %w", n.config.title(), err)
+		return false, fmt.Errorf("cannot update spec.adoptions of %s: %w", a.config.Title(), err)
 	}
 	return found, nil
 }
 
-// printConsents prints a manifest with the entries for each provider config.
-func (c *command) printConsents(all []consent) error {
-	if len(all) == 0 {
-		return errors.New("there is no conflict with retained data: run kubectl terdut explain")
+// printAdoptions prints a manifest with the entries for each provider config.
+func (c *command) printAdoptions(ctx context.Context, o *objects.Object, from string) error {
+	all, err := c.neededAdoptions(ctx, o, from)
+	if err != nil || len(all) == 0 {
+		return cmp.Or(err, errors.New("there is no conflict with retained data: run kubectl terdut explain"))
 	}
-	for i := 0; len(all) > 0; i++ {
-		n, entries := all[0], []any{}
-		all = slices.DeleteFunc(all, func(o consent) bool {
-			same := o.config.GroupVersionKind() == n.config.GroupVersionKind() && o.config.title() == n.config.title()
-			if same {
-				entries = append(entries, o.entry)
-			}
-			return same
-		})
-		metadata := map[string]any{"name": n.config.GetName()}
-		if namespace := n.config.GetNamespace(); namespace != "" {
-			metadata["namespace"] = namespace
-		}
-		b, err := yaml.Marshal(map[string]any{
-			"apiVersion": n.config.GetAPIVersion(), "kind": n.config.GetKind(), "metadata": metadata,
-			"spec": map[string]any{"adoptions": entries},
-		})
-		if err != nil {
-			return err
-		}
-		if i > 0 {
-			_, _ = fmt.Fprintln(c.Out, "---")
-		}
-		_, _ = fmt.Fprint(c.Out, string(b))
+	if all, err = c.withFutureAdoptions(ctx, o, all); err != nil {
+		return err
 	}
-	return nil
+	// An object has one provider config for its databases, and one for its paths.
+	configs, entries := map[string]*objects.Object{}, map[string][]any{}
+	for _, a := range all {
+		configs[a.field], entries[a.field] = a.config, append(entries[a.field], a.entry())
+	}
+	for _, field := range slices.Sorted(maps.Keys(configs)) {
+		u := newManifest(configs[field].GroupVersionKind(), configs[field].GetName(), map[string]any{"adoptions": entries[field]})
+		u.SetNamespace(configs[field].GetNamespace())
+		err = cmp.Or(err, c.printManifest(u))
+	}
+	return err
 }
 
-// recordedOwner returns the owner in the status of a PGDatabase or BaoSecret.
-func recordedOwner(o *object) (owner commonv1alpha1.RecordedOwner) {
-	m, ok, _ := unstructured.NestedMap(o.Object, "status", "atProvider", "recordedOwner")
-	if !ok {
-		m, _, _ = unstructured.NestedMap(o.Object, "status", "atProvider", "registry", "recordedOwner")
+// withFutureAdoptions adds the adoptions for the BaoSecrets that a Tenant composes only after its
+// database was adopted. An entry for a KV secret that does not exist has no effect.
+func (c *command) withFutureAdoptions(ctx context.Context, o *objects.Object, all []adoption) ([]adoption, error) {
+	i := slices.IndexFunc(all, func(a adoption) bool { return a.previousOwner() == a.to })
+	if i < 0 || o.GetKind() != v1alpha1.TenantGroupVersionKind.Kind {
+		return all, nil // KV secrets of an owner with another name have other paths.
 	}
-	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(m, &owner) // The API server has validated it.
-	return owner
+	config, err := objects.Get(ctx, c.kube, objects.OpenBaoConfig, "", o.Text("spec", "baoRef", "name"))
+	if err != nil {
+		return nil, err
+	}
+	paths := []string{config.Text("spec", "mount") + "/tenants/" + all[i].to}
+	for _, login := range objects.Field[v1alpha1.TenantSpec](o, "spec").Logins {
+		paths = append(paths, paths[0]+"/"+login.Name)
+	}
+	for _, path := range paths {
+		if !slices.ContainsFunc(o.All(openbaov1alpha1.BaoSecretKind), func(s *objects.Object) bool { return externalName(s) == path }) {
+			all = append(all, adoption{config: config, field: "path", name: path, from: all[i].from, to: all[i].to})
+		}
+	}
+	return all, nil
 }

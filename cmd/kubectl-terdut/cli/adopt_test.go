@@ -16,17 +16,17 @@ func ownedBy(namespace, name string, otherCluster bool) map[string]any {
 	return map[string]any{"namespace": namespace, "name": name, "uid": "0f7d", "otherCluster": otherCluster}
 }
 
-// conflicted returns a Tenant whose database or record belongs to a deleted Tenant.
+// conflicted returns a Tenant whose database or KV secret belongs to a deleted Tenant.
 func conflicted(kind string) []fixture {
 	database := managed(pgGroup, "PGDatabase", "False Conflict taken", set(ownedBy("shop", "orders", false), "status", "atProvider", "registry", "recordedOwner"),
 		set("shop_orders", "metadata", "annotations", "crossplane.io/external-name"), set("new", "metadata", "uid"))
-	record := managed(baoGroup, "BaoSecret", "False Conflict taken", set(ownedBy("shop", "orders", false), "status", "atProvider", "recordedOwner"),
+	kvSecret := managed(baoGroup, "BaoSecret", "False Conflict taken", set(ownedBy("shop", "orders", false), "status", "atProvider", "recordedOwner"),
 		set("kv", "status", "atProvider", "mount"), set("tenants/shop/orders", "status", "atProvider", "path"), set("new", "metadata", "uid"))
-	part := database
+	mg := database
 	if kind == "BaoSecret" {
-		part = record
+		mg = kvSecret
 	}
-	return []fixture{tenant("DatabaseReady False Conflict taken"), part, config(pgGroup, "True Probed"), config(baoGroup, "True Probed")}
+	return []fixture{tenant("DatabaseReady False Conflict taken"), mg, config(pgGroup, "True Probed"), config(baoGroup, "True Probed")}
 }
 
 func adoptions(t *testing.T, kube client.Client, apiVersion string) []any {
@@ -39,40 +39,41 @@ func adoptions(t *testing.T, kube client.Client, apiVersion string) []any {
 	return entries
 }
 
-// TestAdopt verifies that an object gets the consents that it needs, one after the other, and that
+// TestAdopt verifies that an object gets the adoptions that it needs, one after the other, and that
 // they are removed when it is Ready.
 func TestAdopt(t *testing.T) {
 	base := clusterOf(conflicted("PGDatabase"))
 	given := []any{}
-	// The provider reacts to each consent: the record has a conflict after the database was adopted.
-	kube := interceptor.NewClient(base.(client.WithWatch), interceptor.Funcs{Update: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
-		if err := c.Update(ctx, o, opts...); err != nil {
-			return err
-		}
-		entries, _, _ := unstructured.NestedSlice(o.(*unstructured.Unstructured).Object, "spec", "adoptions")
-		if len(entries) == 0 {
-			return nil
-		}
-		given = append(given, entries...)
-		root, next := conflicted("")[0], conflicted("BaoSecret")[1].object()
-		ready := fixture{terdut, "Tenant", "orders", []string{"Ready True Available"}, root.mods}.object()
-		if len(given) == 1 {
-			if err := c.Create(ctx, next); err != nil {
+	// The provider reacts to each adoption: the KV secret has a conflict after the database was adopted.
+	kube := interceptor.NewClient(base.(client.WithWatch),
+		interceptor.Funcs{Update: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
+			if err := c.Update(ctx, o, opts...); err != nil {
 				return err
 			}
-			database := conflicted("PGDatabase")[1]
-			database.conditions = []string{"Ready True Available"}
-			if err := replace(ctx, c, database.object()); err != nil {
-				return err
+			entries, _, _ := unstructured.NestedSlice(o.(*unstructured.Unstructured).Object, "spec", "adoptions")
+			if len(entries) == 0 {
+				return nil
 			}
-			ready = root.object()
-		}
-		set([]any{
-			map[string]any{"apiVersion": pgGroup, "kind": "PGDatabase", "name": next.GetName()},
-			map[string]any{"apiVersion": baoGroup, "kind": "BaoSecret", "name": next.GetName()},
-		}, "spec", "crossplane", "resourceRefs")(ready)
-		return replace(ctx, c, ready)
-	}})
+			given = append(given, entries...)
+			root, next := conflicted("")[0], conflicted("BaoSecret")[1].object()
+			ready := fixture{terdut, "Tenant", "orders", []string{"Ready True Available"}, root.mods}.object()
+			if len(given) == 1 {
+				if err := c.Create(ctx, next); err != nil {
+					return err
+				}
+				database := conflicted("PGDatabase")[1]
+				database.conditions = []string{"Ready True Available"}
+				if err := replace(ctx, c, database.object()); err != nil {
+					return err
+				}
+				ready = root.object()
+			}
+			set([]any{
+				map[string]any{"apiVersion": pgGroup, "kind": "PGDatabase", "name": next.GetName()},
+				map[string]any{"apiVersion": baoGroup, "kind": "BaoSecret", "name": next.GetName()},
+			}, "spec", "crossplane", "resourceRefs")(ready)
+			return replace(ctx, c, ready)
+		}})
 
 	code, out, errs := run(t, kube, "", "adopt", "tenant/orders")
 	want := `Allowed database "shop_orders" in ClusterProviderConfig default.
@@ -86,7 +87,7 @@ Tenant shop/orders is Ready with the retained data. The entries were removed fro
 		map[string]any{"database": "shop_orders", "from": "0f7d", "to": "shop/orders"},
 		map[string]any{"path": "kv/tenants/shop/orders", "from": "0f7d", "to": "shop/orders"},
 	}, given); diff != "" {
-		t.Errorf("consents: -want, +got:\n%s", diff)
+		t.Errorf("adoptions: -want, +got:\n%s", diff)
 	}
 	if left := append(adoptions(t, kube, pgGroup), adoptions(t, kube, baoGroup)...); len(left) > 0 {
 		t.Errorf("entries remain: %v", left)
@@ -98,7 +99,8 @@ func TestAdoptContinues(t *testing.T) {
 	objects := conflicted("PGDatabase")
 	objects[0].conditions = []string{"Ready True Available"}
 	other := map[string]any{"database": "shop_other", "from": "0f7d", "to": "shop/other"}
-	objects[2].mods = append(objects[2].mods, set([]any{map[string]any{"database": "shop_orders", "from": "0f7d", "to": "shop/orders"}, other}, "spec", "adoptions"))
+	objects[2].mods = append(objects[2].mods, set([]any{map[string]any{"database": "shop_orders", "from": "0f7d", "to": "shop/orders"}, other}, "spec",
+		"adoptions"))
 	kube := clusterOf(objects)
 	for _, want := range []string{"The entries were removed", "is Ready already"} {
 		if code, out, errs := run(t, kube, "", "adopt", "tenant/orders"); code != exitOK || !strings.Contains(out, want) {
@@ -120,14 +122,16 @@ func replace(ctx context.Context, c client.Client, o *unstructured.Unstructured)
 }
 
 // TestAdoptDryRun verifies that all entries are printed and nothing changes. An owner with another name
-// had records with other paths.
+// had KV secrets with other paths.
 func TestAdoptDryRun(t *testing.T) {
 	objects := conflicted("PGDatabase")
-	objects[0].mods = append(objects[0].mods, set("default", "spec", "baoRef", "name"), set([]any{map[string]any{"name": "reader"}, map[string]any{"name": "writer"}}, "spec", "logins"))
+	objects[0].mods = append(objects[0].mods, set("default", "spec", "baoRef", "name"),
+		set([]any{map[string]any{"name": "reader"}, map[string]any{"name": "writer"}}, "spec", "logins"))
 	objects[3].mods = append(objects[3].mods, set("kv", "spec", "mount"))
 	renamed := slices.Clone(objects)
 	renamed[1].mods = append(slices.Clone(renamed[1].mods), set(ownedBy("shop", "old-orders", false), "status", "atProvider", "registry", "recordedOwner"))
-	const database = `apiVersion: postgresql.terdut.ryuvia.com/v1alpha1
+	const database = `---
+apiVersion: postgresql.terdut.ryuvia.com/v1alpha1
 kind: ClusterProviderConfig
 metadata:
   name: default
@@ -137,7 +141,7 @@ spec:
     from: 0f7d
     to: shop/orders
 `
-	const records = `---
+	const kvSecrets = `---
 apiVersion: openbao.terdut.ryuvia.com/v1alpha1
 kind: ClusterProviderConfig
 metadata:
@@ -157,7 +161,7 @@ spec:
 	for _, tc := range []struct {
 		objects    []fixture
 		from, want string
-	}{{objects, "", database + records}, {renamed, "shop/old-orders", database}} {
+	}{{objects, "", database + kvSecrets}, {renamed, "shop/old-orders", database}} {
 		kube := clusterOf(tc.objects)
 		code, out, errs := run(t, kube, "", "adopt", "tenant/orders", "--dry-run", "--from="+tc.from)
 		if diff := cmp.Diff(tc.want, out); code != exitOK || diff != "" {
@@ -169,7 +173,7 @@ spec:
 	}
 }
 
-// TestAdoptLogins verifies that the records of all logins are handed over, also when the Tenant is
+// TestAdoptLogins verifies that the KV secrets of all logins are handed over, also when the Tenant is
 // Ready without the additional ones.
 func TestAdoptLogins(t *testing.T) {
 	objects := conflicted("BaoSecret")
@@ -188,7 +192,8 @@ func TestAdoptLogins(t *testing.T) {
 // an object that stays in conflict is explained.
 func TestAdoptRefused(t *testing.T) {
 	owner := fixture{terdut, "SecretContract", "orders", nil, []func(*unstructured.Unstructured){set("0f7d", "metadata", "uid")}}
-	holder := managed(pgGroup, "PGDatabase", "True Available", set("shop_orders", "metadata", "annotations", "crossplane.io/external-name"), set("old", "metadata", "uid"))
+	holder := managed(pgGroup, "PGDatabase", "True Available", set("shop_orders", "metadata", "annotations", "crossplane.io/external-name"),
+		set("old", "metadata", "uid"))
 	holder.name = "of-another-composite"
 	unknown := conflicted("PGDatabase")
 	unknown[1].mods = append(unknown[1].mods, set(nil, "status", "atProvider", "registry", "recordedOwner"))

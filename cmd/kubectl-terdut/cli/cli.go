@@ -1,5 +1,5 @@
 // Package cli has the commands of the kubectl plugin kubectl-terdut. They use the kubeconfig, and so
-// the rights, of the user who runs them.
+// the permissions, of the user who runs them.
 package cli
 
 import (
@@ -14,10 +14,14 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/internal/version"
 )
 
@@ -39,8 +43,7 @@ type exit int
 // Error implements error.
 func (e exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
-// An Environment has everything that commands use besides their arguments. Tests replace parts of
-// it.
+// An Environment has everything that commands use besides their arguments. Tests replace some fields.
 type Environment struct {
 	In          io.Reader
 	Out, ErrOut io.Writer
@@ -69,36 +72,98 @@ type command struct {
 
 	// config is the kubeconfig with the values of the flags.
 	config clientcmd.ClientConfig
-	// incomplete is true if the command could not do or check everything, and has printed why.
-	incomplete bool
+	// connect sets these fields.
+	rest      *rest.Config
+	kube      client.Client
+	namespace string
+	// output is the value of --output.
+	output string
 }
+
+// defaultProviderNamespace is the namespace of Crossplane in the install manifests.
+const defaultProviderNamespace = "crossplane-system"
 
 // formatJSON is the value of --output for scripts.
 const formatJSON = "json"
 
-// printJSON prints a result for scripts.
-func (c *command) printJSON(result any) error {
+// withOutput adds the flag --output to a command.
+func (c *command) withOutput(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().StringVarP(&c.output, "output", "o", "", "Output format: json. Default: text.")
+	return cmd
+}
+
+func (c *command) printf(format string, args ...any) { _, _ = fmt.Fprintf(c.Out, format, args...) }
+
+// print prints a result in the format of --output.
+func (c *command) print(result any, printText func()) error {
+	if c.output != formatJSON {
+		printText()
+		return nil
+	}
 	e := json.NewEncoder(c.Out)
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
 	return e.Encode(result)
 }
 
-// connect returns a client for the cluster and the namespace that the flags select.
-func (c *command) connect() (client.Client, string, error) {
-	namespace, _, err := c.config.Namespace()
-	if err != nil {
-		return nil, "", fmt.Errorf("cannot read the kubeconfig: %w", err)
+func newManifest(gvk schema.GroupVersionKind, name string, spec map[string]any) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": gvk.GroupVersion().String(), "kind": gvk.Kind, "metadata": map[string]any{"name": name}, "spec": spec,
+	}}
+}
+
+func (c *command) printManifest(u *unstructured.Unstructured) error {
+	b, err := yaml.Marshal(u.Object)
+	c.printf("---\n%s", b)
+	return err
+}
+
+// problemIf returns the exit code for a problem if one was found.
+func problemIf(found bool) error {
+	if found {
+		return exit(exitProblem)
 	}
-	cfg, err := c.config.ClientConfig()
-	if err != nil {
-		return nil, "", fmt.Errorf("cannot read the kubeconfig: %w", err)
+	return nil
+}
+
+// connected returns the function of a command that needs a cluster.
+func (c *command) connected(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		if c.output != "" && c.output != formatJSON {
+			return fmt.Errorf("unknown output format %q: use json, or leave the flag out", c.output)
+		}
+		if err := c.connect(); err != nil {
+			return err
+		}
+		return run(cmd.Context(), args)
 	}
-	kube, err := c.Client(cfg)
-	if err != nil {
-		return nil, "", fmt.Errorf("cannot connect to the cluster: %w", err)
+}
+
+func (c *command) connect() (err error) {
+	if c.namespace, _, err = c.config.Namespace(); err == nil {
+		c.rest, err = c.config.ClientConfig()
 	}
-	return kube, namespace, nil
+	if err != nil {
+		return fmt.Errorf("cannot read the kubeconfig: %w", err)
+	}
+	if c.kube, err = c.Client(c.rest); err != nil {
+		return fmt.Errorf("cannot connect to the cluster: %w", err)
+	}
+	return nil
+}
+
+// completeObjects returns the composite resources of the namespace as KIND/NAME, for shells.
+func (c *command) completeObjects(cmd *cobra.Command, args []string, _ string) (out []cobra.Completion, _ cobra.ShellCompDirective) {
+	if len(args) > 0 || c.connect() != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	for _, k := range objects.Composites() {
+		found, _ := objects.List(cmd.Context(), c.kube, k.GroupVersionKind, client.InNamespace(c.namespace)) // Shells cannot show errors.
+		for _, o := range found {
+			out = append(out, o.Resource()+"/"+o.GetName())
+		}
+	}
+	return out, cobra.ShellCompDirectiveNoFileComp
 }
 
 // Run runs a command and returns its exit code.

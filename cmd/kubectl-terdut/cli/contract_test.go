@@ -33,11 +33,20 @@ func TestCheck(t *testing.T) {
 		code int
 		want string
 	}{
-		"Valid":        {contractYAML + secretYAML("  password: "+value), exitOK, "shop/orders: RulesSatisfied\n"},
-		"Violated":     {contractYAML + secretYAML("  config: '{"+value+"'"), exitProblem, "shop/orders: key \"config\", rule format: InvalidJSON\nshop/orders: key \"password\", rule required: MissingRequiredKey\n"},
-		"NoSecret":     {contractYAML, exitProblem, "shop/orders: Secret \"orders-db\": SecretNotFound\n"},
-		"OtherPlace":   {contractYAML + strings.Replace(secretYAML("  password: "+value), "namespace: shop", "namespace: other", 1), exitProblem, "shop/orders: Secret \"orders-db\": SecretNotFound\n"},
-		"InvalidSpec":  {strings.Replace(contractYAML, "minLength: 8", "pattern: '('", 1) + secretYAML("  password: "+value), exitError, "shop/orders: key \"password\", rule pattern: InvalidPattern\n"},
+		"Valid": {contractYAML + secretYAML("  password: "+value), exitOK, "shop/orders: RulesSatisfied\n"},
+		"Violated": {
+			contractYAML + secretYAML("  config: '{"+value+"'"), exitProblem,
+			"shop/orders: key \"config\", rule format: InvalidJSON\nshop/orders: key \"password\", rule required: MissingRequiredKey\n",
+		},
+		"NoSecret": {contractYAML, exitProblem, "shop/orders: Secret \"orders-db\": SecretNotFound\n"},
+		"OtherPlace": {
+			contractYAML + strings.Replace(secretYAML("  password: "+value), "namespace: shop", "namespace: other", 1), exitProblem,
+			"shop/orders: Secret \"orders-db\": SecretNotFound\n",
+		},
+		"InvalidSpec": {
+			strings.Replace(contractYAML, "minLength: 8", "pattern: '('", 1) + secretYAML("  password: "+value), exitError,
+			"shop/orders: key \"password\", rule pattern: InvalidPattern\n",
+		},
 		"UnknownField": {strings.Replace(contractYAML, "minLength", "minimumLength", 1), exitError, ""},
 		"NoContract":   {secretYAML("  password: " + value), exitError, ""},
 		"NoYAML":       {"\t" + value, exitError, ""},

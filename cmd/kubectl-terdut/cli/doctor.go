@@ -12,56 +12,28 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
-	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
 func (c *command) doctor() *cobra.Command {
-	output, namespace := "", ""
-	doctor := &cobra.Command{
+	d := &doctor{command: c}
+	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Check the installation, and say how to fix what is wrong",
-		Long: "Check the packages, the rights of Crossplane and the provider, the servers of the provider configs, and settings that production needs.\n" +
-			"You need the rights of an administrator. The command changes nothing.\n\n" +
+		Long: "Check the packages, the permissions of Crossplane and the provider, the servers of the provider configs, and settings that production needs.\n" +
+			"You need the permissions of an administrator. The command changes nothing.\n\n" +
 			"Exit codes: 0 no failures, although there can be warnings, 1 a check failed, 2 the command failed.",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := validateOutput(output); err != nil {
-				return err
-			}
-			kube, _, err := c.connect()
-			if err != nil {
-				return err
-			}
-			results := diagnose(cmd.Context(), kube, namespace)
-			if output == formatJSON {
-				if err := c.printJSON(results); err != nil {
-					return err
-				}
-			} else {
-				for _, r := range results {
-					_, _ = fmt.Fprintf(c.Out, "%-7s  %s\n", r.Status, r.Message)
-					if r.Fix != "" {
-						_, _ = fmt.Fprintf(c.Out, "         Fix: %s\n", r.Fix)
-					}
-				}
-			}
-			if slices.ContainsFunc(results, func(r result) bool { return r.Status == failed }) {
-				return exit(exitProblem)
-			}
-			return nil
-		},
+		RunE: c.connected(d.run),
 	}
-	doctor.Flags().StringVarP(&output, "output", "o", "", "Output format: json. Default: text.")
-	doctor.Flags().StringVar(&namespace, "provider-namespace", "crossplane-system", "Namespace of Crossplane and the provider.")
-	return doctor
+	cmd.Flags().StringVar(&d.providerNamespace, "provider-namespace", defaultProviderNamespace, "Namespace of Crossplane, if the provider has no Deployment yet.")
+	return c.withOutput(cmd)
 }
 
 type status string
@@ -79,195 +51,220 @@ type result struct {
 	Fix     string `json:"fix,omitempty"`
 }
 
-// diagnose runs all checks. One that cannot run has failed.
-func diagnose(ctx context.Context, kube client.Client, namespace string) []result {
-	var out []result
-	for _, check := range []func(context.Context, client.Client, string) ([]result, error){checkPackages, checkExternalSecrets, checkRights, checkPostgreSQL, checkOpenBao} {
-		results, err := check(ctx, kube, namespace)
-		out = append(out, results...)
-		if err != nil {
-			fix := "check the connection to the cluster"
-			if kerrors.IsForbidden(err) {
-				fix = "run the command with the rights of an administrator"
-			}
-			out = append(out, result{failed, err.Error(), fix})
+// providerName is the name of the provider's package, and of its ServiceAccount in the install manifests.
+const providerName = "provider-terdut"
+
+// A doctor collects the results of checks.
+type doctor struct {
+	*command
+
+	providerNamespace string
+	// providerRevision is the name of the active ProviderRevision.
+	providerRevision string
+	results          []result
+}
+
+func (d *doctor) add(s status, message, fix string) {
+	d.results = append(d.results, result{s, message, fix})
+}
+
+// run runs all checks. One that cannot run has failed.
+func (d *doctor) run(ctx context.Context, _ []string) error {
+	for _, check := range []func(context.Context) error{
+		d.checkPackages, d.checkExternalSecrets, d.checkDeployment, d.checkRBAC, d.checkAdmissionPolicies, d.checkPostgreSQL, d.checkOpenBao,
+	} {
+		if err := check(ctx); kerrors.IsForbidden(err) {
+			d.add(failed, err.Error(), "run the command with the permissions of an administrator")
+		} else if err != nil {
+			d.add(failed, err.Error(), "check the connection to the cluster")
 		}
 	}
-	return out
+	err := d.print(d.results, func() {
+		for _, r := range d.results {
+			d.printf("%-7s  %s\n", r.Status, r.Message)
+			if r.Fix != "" {
+				d.printf("         Fix: %s\n", r.Fix)
+			}
+		}
+	})
+	return cmp.Or(err, problemIf(slices.ContainsFunc(d.results, func(r result) bool { return r.Status == failed })))
 }
 
 // checkPackages verifies that the provider and all functions run, with the same version.
-func checkPackages(ctx context.Context, kube client.Client, _ string) ([]result, error) {
-	packages, err := productPackages(ctx, kube)
+func (d *doctor) checkPackages(ctx context.Context) error {
+	packages, err := objects.Packages(ctx, d.kube)
 	if meta.IsNoMatchError(err) {
-		return []result{{failed, "Crossplane is not installed", "install Crossplane 2.4 or later, then " + reasons.Page("install.md")}}, nil
+		d.add(failed, "Crossplane is not installed", "install Crossplane 2.4 or later, then "+reasons.Page("install.md"))
+		return nil
 	}
-	if err != nil {
-		return nil, fmt.Errorf("cannot list packages: %w", err)
+	onCall, servesErr := objects.Serves(ctx, d.kube, v1alpha1.TerdutServerGroupVersionKind)
+	if err := cmp.Or(err, servesErr); err != nil {
+		return err
 	}
-	var out []result
-	versions := map[string]string{}
-	for _, name := range packageNames {
-		i := slices.IndexFunc(packages, func(o *object) bool { image, _ := imageOf(o); return strings.HasSuffix(image, "/"+name) })
-		if i < 0 && name == functionTerdutServer {
-			served, err := serves(ctx, kube, v1alpha1.TerdutServerGroupVersionKind)
-			if err != nil {
-				return out, err
-			}
-			if !served {
-				continue // The Configuration without on-call servers is installed.
-			}
-		}
+	versions := map[string]bool{}
+	for _, name := range objects.PackageNames {
+		i := slices.IndexFunc(packages, func(o *objects.Object) bool { image, _ := o.Image(); return image == name })
 		if i < 0 {
-			out = append(out, result{failed, "package " + name + " is not installed", "install the Configuration, see " + reasons.Page("install.md#4-the-packages")})
+			if onCall || name != "function-terdutserver" { // One Configuration has no on-call servers.
+				d.add(failed, "package "+name+" is not installed", "install the Configuration, see "+reasons.Page("install.md#4-the-packages"))
+			}
 			continue
 		}
 		p := packages[i]
-		if healthy := p.condition(typeHealthy); healthy.Status != metav1.ConditionTrue {
-			out = append(out, result{failed, fmt.Sprintf("%s is not healthy: %s", p.title(), cmp.Or(healthy.Message, healthy.Reason, "it has no condition yet")),
-				"read the events of the package, and the logs of its Pod: kubectl describe " + resourceName(p.GroupVersionKind()) + " " + p.GetName()})
+		if name == providerName {
+			d.providerRevision = p.Text("status", "currentRevision")
+		}
+		if healthy := p.Condition(objects.Healthy); healthy.Status != metav1.ConditionTrue {
+			d.add(failed, p.Title()+" is not healthy: "+cmp.Or(healthy.Message, healthy.Reason, "it has no condition yet"),
+				"read the events of the package, and the logs of its Pod: kubectl describe "+p.Resource()+" "+p.GetName())
 			continue
 		}
-		_, version := imageOf(p)
-		if version != "" {
-			versions[version] = name
-		}
-		out = append(out, result{passed, strings.Join(strings.Fields(fmt.Sprintf("package %s %s runs", name, version)), " "), ""})
+		_, version := p.Image()
+		versions[version] = true
+		d.add(passed, "package "+strings.TrimSpace(name+" "+version)+" runs", "")
 	}
+	delete(versions, "") // The package has only a digest.
 	if len(versions) > 1 {
-		out = append(out, result{warning, "the packages have different versions", "install all packages with the same version, see " + reasons.Page("upgrade.md#which-versions-work-together")})
+		d.add(warning, "the packages have different versions",
+			"install all packages with the same version, see "+reasons.Page("upgrade.md#which-versions-work-together"))
 	}
-	return out, nil
+	return nil
 }
 
-// imageOf returns the repository and the tag of a package. The tag is empty if the package has only
-// a digest.
-func imageOf(o *object) (repository, tag string) {
-	repository, _, _ = strings.Cut(o.text("spec", "package"), "@")
-	if i := strings.LastIndex(repository, ":"); i > strings.LastIndex(repository, "/") {
-		return repository[:i], repository[i+1:]
+func (d *doctor) checkExternalSecrets(ctx context.Context) error {
+	served, err := objects.Serves(ctx, d.kube, schema.FromAPIVersionAndKind("external-secrets.io/v1", "ExternalSecret"))
+	if served {
+		d.add(passed, "External Secrets serves external-secrets.io/v1", "")
+	} else if err == nil {
+		d.add(failed, "External Secrets does not serve external-secrets.io/v1, so no Secret can be delivered", "install or upgrade External Secrets")
 	}
-	return repository, ""
+	return err
 }
 
-func checkExternalSecrets(ctx context.Context, kube client.Client, _ string) ([]result, error) {
-	served, err := serves(ctx, kube, schema.GroupVersionKind{Group: "external-secrets.io", Version: "v1", Kind: "ExternalSecret"})
-	if err != nil {
-		return nil, err
+// checkDeployment finds the namespace in which the provider runs, and verifies its ServiceAccount.
+func (d *doctor) checkDeployment(ctx context.Context) error {
+	deployments, err := objects.List(ctx, d.kube, schema.FromAPIVersionAndKind("apps/v1", "Deployment"))
+	deployments = slices.DeleteFunc(deployments, func(o *objects.Object) bool {
+		ref := metav1.GetControllerOf(o)
+		return ref == nil || ref.Kind != "ProviderRevision" || ref.Name != d.providerRevision
+	})
+	for _, o := range deployments {
+		if len(deployments) > 1 { // Any user can write an owner reference, and must not get the provider's roles for it.
+			d.add(warning, o.Title()+" is one of several that name the provider as their owner", "delete those outside the namespace of Crossplane")
+			continue
+		}
+		d.providerNamespace = o.GetNamespace()
+		if account := o.Text("spec", "template", "spec", "serviceAccountName"); account != providerName {
+			d.add(failed, fmt.Sprintf("the provider runs as ServiceAccount %q, but its roles and admission policies are for %q", account, providerName),
+				"give it the DeploymentRuntimeConfig provider-terdut: add its image to the ImageConfig provider-terdut-runtime, or set runtimeConfigRef")
+		}
 	}
-	if !served {
-		return []result{{failed, "External Secrets does not serve external-secrets.io/v1, so no Secret can be delivered", "install or upgrade External Secrets"}}, nil
-	}
-	return []result{{passed, "External Secrets serves external-secrets.io/v1", ""}}, nil
+	return err
 }
 
-// checkRights verifies that the install manifests were applied. One right of each is enough, in the
-// provider's namespace, because the provider can be limited to some namespaces.
-func checkRights(ctx context.Context, kube client.Client, namespace string) ([]result, error) {
-	var out []result
-	for _, r := range []struct {
-		account, verb, group, resource, file string
-	}{
+// applyCommand returns how to apply an install manifest for the namespace of the provider.
+func (d *doctor) applyCommand(file string) string {
+	if d.providerNamespace == defaultProviderNamespace {
+		return "kubectl apply -f package/install/" + file
+	}
+	return fmt.Sprintf("the install manifests are for Crossplane in %[1]s. If yours runs in %[2]s, replace the namespace in each: "+
+		"sed s/%[1]s/%[2]s/g package/install/%[3]s | kubectl apply -f -", defaultProviderNamespace, d.providerNamespace, file)
+}
+
+// checkRBAC verifies one permission of each install manifest. It checks the provider's namespace,
+// because the provider can be limited to some namespaces.
+func (d *doctor) checkRBAC(ctx context.Context) error {
+	namespace := d.providerNamespace
+	for _, r := range []struct{ account, verb, group, resource, file string }{
 		{"crossplane", "create", "external-secrets.io", "externalsecrets", "crossplane.yaml"},
-		{"provider-terdut", "get", "terdut.ryuvia.com", "tenants", "provider.yaml"},
+		{providerName, "get", "terdut.ryuvia.com", "tenants", "provider.yaml"},
 	} {
 		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
 			User:               "system:serviceaccount:" + namespace + ":" + r.account,
 			Groups:             []string{"system:serviceaccounts", "system:serviceaccounts:" + namespace, "system:authenticated"},
 			ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: namespace, Verb: r.verb, Group: r.group, Resource: r.resource},
 		}}
-		if err := kube.Create(ctx, review); err != nil {
-			return nil, fmt.Errorf("cannot check the rights of ServiceAccount %q: %w", r.account, err)
+		if err := d.kube.Create(ctx, review); err != nil {
+			return fmt.Errorf("cannot check the permissions of ServiceAccount %q: %w", r.account, err)
 		}
-		what := fmt.Sprintf("ServiceAccount %s/%s can %s %s", namespace, r.account, r.verb, r.resource)
 		if review.Status.Allowed {
-			out = append(out, result{passed, what, ""})
+			d.add(passed, fmt.Sprintf("ServiceAccount %s/%s can %s %s", namespace, r.account, r.verb, r.resource), "")
 		} else {
-			out = append(out, result{failed, strings.Replace(what, " can ", " cannot ", 1), "kubectl apply -f package/install/" + r.file})
+			d.add(failed, fmt.Sprintf("ServiceAccount %s/%s cannot %s %s", namespace, r.account, r.verb, r.resource), d.applyCommand(r.file))
 		}
 	}
-	policy := schema.GroupVersionKind{Group: "admissionregistration.k8s.io", Version: "v1", Kind: "ValidatingAdmissionPolicy"}
-	_, err := read(ctx, kube, policy, types.NamespacedName{Name: "provider-terdut-writes"})
-	switch {
-	case meta.IsNoMatchError(err):
-		out = append(out, result{failed, "the API server has no admission policies, so Kubernetes is older than 1.30", "upgrade Kubernetes"})
-	case kerrors.IsNotFound(err):
-		out = append(out, result{warning, "no admission policy limits what the provider can write", "kubectl apply -f package/install/provider.yaml"})
-	case err != nil:
-		return nil, fmt.Errorf("cannot read admission policies: %w", err)
-	default:
-		out = append(out, result{passed, "an admission policy limits what the provider can write", ""})
-	}
-	return out, nil
+	return nil
 }
 
-func checkPostgreSQL(ctx context.Context, kube client.Client, _ string) ([]result, error) {
-	out, configs, err := checkConfigs(ctx, kube, configKind(postgresqlv1alpha1.SchemeGroupVersion, cluster, "PostgreSQL"))
+func (d *doctor) checkAdmissionPolicies(ctx context.Context) error {
+	gv := schema.GroupVersion{Group: "admissionregistration.k8s.io", Version: "v1"}
+	_, policyErr := objects.Get(ctx, d.kube, gv.WithKind("ValidatingAdmissionPolicy"), "", "provider-terdut-writes")
+	_, bindingErr := objects.Get(ctx, d.kube, gv.WithKind("ValidatingAdmissionPolicyBinding"), "", "provider-terdut-writes")
+	switch err := cmp.Or(policyErr, bindingErr); {
+	case meta.IsNoMatchError(err):
+		d.add(failed, "the API server has no admission policies, so Kubernetes is older than 1.30", "upgrade Kubernetes")
+	case kerrors.IsNotFound(err):
+		d.add(warning, "no admission policy limits what the provider can write", d.applyCommand("provider.yaml"))
+	case err != nil:
+		return err
+	default:
+		d.add(passed, "an admission policy limits what the provider can write", "")
+	}
+	return nil
+}
+
+var configsPage = reasons.Page("install.md#6-clusterproviderconfigs")
+
+func (d *doctor) checkPostgreSQL(ctx context.Context) error {
+	configs, err := d.checkConfigs(ctx, objects.PostgreSQLConfig, "PostgreSQL")
 	for _, o := range configs {
 		for _, limit := range []struct{ field, risk string }{
 			{"connectionLimit", "one Tenant can use all connections of the server"},
 			{"databasesPerNamespace", "one namespace can fill the disk of the server"},
 		} {
-			if _, ok, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "limits", limit.field); !ok {
-				out = append(out, result{warning, fmt.Sprintf("%s of PostgreSQL has no limits.%s: %s", o.title(), limit.field, limit.risk), "set it, see " + reasons.Page("install.md#6-clusterproviderconfigs")})
+			if objects.Field[*int64](o, "spec", "limits", limit.field) == nil {
+				d.add(warning, fmt.Sprintf("%s of PostgreSQL has no limits.%s: %s", o.Title(), limit.field, limit.risk), "set it, see "+configsPage)
 			}
 		}
 	}
-	return out, err
+	return err
 }
 
-func checkOpenBao(ctx context.Context, kube client.Client, _ string) ([]result, error) {
-	out, configs, err := checkConfigs(ctx, kube, configKind(openbaov1alpha1.SchemeGroupVersion, cluster, "OpenBao"))
+func (d *doctor) checkOpenBao(ctx context.Context) error {
+	configs, err := d.checkConfigs(ctx, objects.OpenBaoConfig, "OpenBao")
 	for _, o := range configs {
-		if o.text("spec", "access", "default") == string(openbaov1alpha1.AccessShared) {
-			out = append(out, result{warning, o.title() + " of OpenBao shares one store: every user who can create ExternalSecrets can read all records",
-				"set access.default to Namespace, see " + reasons.Page("install.md#from-a-shared-store-to-a-store-for-each-namespace")})
+		if o.Text("spec", "access", "default") == string(openbaov1alpha1.AccessShared) {
+			d.add(warning, o.Title()+" of OpenBao shares one store: every user who can create ExternalSecrets can read all KV secrets",
+				"set access.default to Namespace, see "+reasons.Page("install.md#a-store-for-each-namespace"))
 		}
 	}
-	return out, err
+	return err
 }
 
 // checkConfigs verifies that the ClusterProviderConfigs of a server work, and returns them.
-func checkConfigs(ctx context.Context, kube client.Client, k kind) ([]result, []*object, error) {
-	l := &unstructured.UnstructuredList{}
-	l.SetGroupVersionKind(k.GroupVersionKind)
-	if err := kube.List(ctx, l); meta.IsNoMatchError(err) {
-		return nil, nil, nil // The package is missing, which another check reports.
-	} else if err != nil {
-		return nil, nil, fmt.Errorf("cannot list ClusterProviderConfigs of %s: %w", k.server, err)
+func (d *doctor) checkConfigs(ctx context.Context, gvk schema.GroupVersionKind, server string) ([]*objects.Object, error) {
+	configs, err := objects.List(ctx, d.kube, gvk)
+	if meta.IsNoMatchError(err) {
+		return nil, nil // The package is missing, which another check reports.
 	}
-	var out []result
-	var configs []*object
-	for i := range l.Items {
-		o, _ := newObject(&l.Items[i])
-		configs = append(configs, o)
-		healthy := o.condition(typeHealthy)
-		if healthy.Status == metav1.ConditionTrue {
-			out = append(out, result{passed, strings.TrimSpace(fmt.Sprintf("%s of %s works: %s %s", o.title(), k.server, k.server, o.text("status", "server", "serverVersion"))), ""})
-			if o.text("status", "server", "tls") == "" {
-				out = append(out, result{warning, fmt.Sprintf("the connection of %s of %s is not encrypted", o.title(), k.server), "use TLS, see " + reasons.Page("install.md#6-clusterproviderconfigs")})
+	for _, o := range configs {
+		name := o.Title() + " of " + server
+		if healthy := o.Condition(objects.Healthy); healthy.Status == metav1.ConditionTrue {
+			d.add(passed, strings.TrimSpace(name+" works: "+server+" "+o.Text("status", "server", "serverVersion")), "")
+			if o.Text("status", "server", "tls") == "" {
+				d.add(warning, "the connection of "+name+" is not encrypted", "use TLS, see "+configsPage)
 			}
 		} else {
-			e := entry(o, problem{o, healthy})
-			out = append(out, result{failed, fmt.Sprintf("%s of %s does not work: %s", o.title(), k.server, cmp.Or(healthy.Message, healthy.Reason, "the provider has not checked it")),
-				cmp.Or(e.Action, "check that the provider runs")})
+			e, _ := o.Reasons().Find(healthy.Type, healthy.Reason)
+			d.add(failed, name+" does not work: "+cmp.Or(healthy.Message, "the provider has not checked it"), cmp.Or(e.Action, "check that the provider runs"))
 		}
-		out = append(out, checkAdoptions(o, k.server)...)
-	}
-	if !slices.ContainsFunc(configs, func(o *object) bool { return o.GetName() == "default" }) {
-		out = append(out, result{warning, "there is no ClusterProviderConfig default of " + k.server + ", which Tenants use if they do not name another one",
-			"create it, see " + reasons.Page("install.md#6-clusterproviderconfigs")})
-	}
-	return out, configs, nil
-}
-
-// checkAdoptions finds entries that replace lost data with empty data.
-func checkAdoptions(o *object, server string) []result {
-	entries, _, _ := unstructured.NestedSlice(o.Object, "spec", "adoptions")
-	for _, e := range entries {
-		if m, ok := e.(map[string]any); ok && m["recreate"] == true {
-			return []result{{warning, fmt.Sprintf("%s of %s has an adoption with recreate: the next loss of that data is hidden", o.title(), server), "remove the entry when its object is Ready"}}
+		adoptions := objects.Field[[]commonv1alpha1.AdoptionTarget](o, "spec", "adoptions")
+		if slices.ContainsFunc(adoptions, func(a commonv1alpha1.AdoptionTarget) bool { return a.Recreate }) {
+			d.add(warning, name+" has an adoption with recreate: the next loss of that data is hidden", "remove the entry when its object is Ready")
 		}
 	}
-	return nil
+	if err == nil && !slices.ContainsFunc(configs, func(o *objects.Object) bool { return o.GetName() == "default" }) {
+		d.add(warning, "there is no ClusterProviderConfig default of "+server+", which Tenants use if they do not name another one", "create it, see "+configsPage)
+	}
+	return configs, err
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
-// doctorCluster returns a cluster in which ServiceAccounts have their rights in some namespaces, or
-// no rights.
+// doctorCluster returns a cluster in which ServiceAccounts have their permissions in some namespaces, or
+// no permissions.
 func doctorCluster(allowed bool, fixtures ...fixture) client.Client {
 	return interceptor.NewClient(clusterOf(fixtures).(client.WithWatch), interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
@@ -44,15 +45,19 @@ func TestDoctor(t *testing.T) {
 	server := func(version string) func(*unstructured.Unstructured) {
 		return set(map[string]any{"serverVersion": version, "tls": "TLS 1.3"}, "status", "server")
 	}
-	unlimited, records := config(pgGroup, "True Probed"), config(baoGroup, "True Probed")
-	unlimited.mods, records.mods = append(unlimited.mods, server("17.2")), append(records.mods, server("2.4.1"))
+	unlimited, bao := config(pgGroup, "True Probed"), config(baoGroup, "True Probed")
+	unlimited.mods, bao.mods = append(unlimited.mods, server("17.2")), append(bao.mods, server("2.4.1"))
 	limits := unlimited
 	limits.mods = append(slices.Clone(limits.mods), set(map[string]any{"connectionLimit": int64(100), "databasesPerNamespace": int64(10)}, "spec", "limits"))
 	good := doctorCluster(true,
 		packageFixture("Provider", "provider-terdut", "v0.1.0", "True Healthy"), packageFixture("Function", "function-tenant", "v0.1.0@sha256:0f7d", "True Healthy"),
-		packageFixture("Function", "function-terdutserver", "v0.1.0", "True Healthy"), packageFixture("Function", "function-secretcontract", "v0.1.0", "True Healthy"),
-		limits, records,
-		fixture{"admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicy", "provider-terdut-writes", nil, []func(*unstructured.Unstructured){set("", "metadata", "namespace")}},
+		packageFixture("Function", "function-terdutserver", "v0.1.0", "True Healthy"), packageFixture("Function", "function-secretcontract", "v0.1.0",
+			"True Healthy"),
+		limits, bao,
+		fixture{"admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicy", "provider-terdut-writes", nil,
+			[]func(*unstructured.Unstructured){set("", "metadata", "namespace")}},
+		fixture{"admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicyBinding", "provider-terdut-writes", nil,
+			[]func(*unstructured.Unstructured){set("", "metadata", "namespace")}},
 	)
 	want := `ok       package provider-terdut v0.1.0 runs
 ok       package function-tenant v0.1.0 runs
@@ -71,7 +76,8 @@ ok       ClusterProviderConfig default of OpenBao works: OpenBao 2.4.1
 	}
 
 	shared := config(baoGroup, "False Sealed the server is sealed")
-	shared.name, shared.mods = "other", append(shared.mods, set("Shared", "spec", "access", "default"), set([]any{map[string]any{"path": "kv/x", "recreate": true}}, "spec", "adoptions"))
+	shared.name, shared.mods = "other", append(shared.mods, set("Shared", "spec", "access", "default"),
+		set([]any{map[string]any{"path": "kv/x", "recreate": true}}, "spec", "adoptions"))
 	bad := doctorCluster(false,
 		packageFixture("Provider", "provider-terdut", "v0.2.0", "True Healthy"), packageFixture("Function", "function-tenant", "v0.1.0", "True Healthy"),
 		packageFixture("Function", "function-terdutserver", "v0.1.0", "False UnhealthyPackageRevision the Deployment is not available"),
@@ -104,11 +110,39 @@ WARNING  ClusterProviderConfig other of OpenBao has an adoption with recreate: t
          Fix: remove the entry when its object is Ready
 WARNING  there is no ClusterProviderConfig default of OpenBao, which Tenants use if they do not name another one
          Fix: create it, see https://github.com/ryuvia/provider-terdut/blob/main/docs/install.md#6-clusterproviderconfigs
-WARNING  ClusterProviderConfig other of OpenBao shares one store: every user who can create ExternalSecrets can read all records
-         Fix: set access.default to Namespace, see https://github.com/ryuvia/provider-terdut/blob/main/docs/install.md#from-a-shared-store-to-a-store-for-each-namespace
+WARNING  ClusterProviderConfig other of OpenBao shares one store: every user who can create ExternalSecrets can read all KV secrets
+         Fix: set access.default to Namespace, see https://github.com/ryuvia/provider-terdut/blob/main/docs/install.md#a-store-for-each-namespace
 `
 	code, out, errs = run(t, bad, "", "doctor")
 	if diff := cmp.Diff(want, out); code != exitProblem || diff != "" {
 		t.Errorf("bad installation: exit code %d, -want, +got:\n%s%s", code, diff, errs)
+	}
+}
+
+// TestDoctorChecksWhereTheProviderRuns verifies that doctor reports a provider that the install
+// manifests do not cover.
+func TestDoctorChecksWhereTheProviderRuns(t *testing.T) {
+	provider := packageFixture("Provider", "provider-terdut", "v0.1.0", "True Healthy")
+	provider.mods = append(provider.mods, set("revision", "status", "currentRevision"))
+	deployment := func(namespace, account string) fixture {
+		return fixture{"apps/v1", "Deployment", "provider", nil, []func(*unstructured.Unstructured){
+			set(namespace, "metadata", "namespace"), set(account, "spec", "template", "spec", "serviceAccountName"),
+			set([]any{map[string]any{"kind": "ProviderRevision", "name": "revision", "controller": true}}, "metadata", "ownerReferences"),
+		}}
+	}
+	unbound := fixture{"admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicy", "provider-terdut-writes", nil, config("", "").mods}
+	for _, tc := range []struct {
+		want    string
+		cluster []fixture
+	}{
+		{"FAILED   ServiceAccount platform/provider-terdut cannot get tenants", []fixture{deployment("platform", providerName)}},
+		{"sed s/crossplane-system/platform/g package/install/provider.yaml", []fixture{deployment("platform", providerName)}},
+		{`FAILED   the provider runs as ServiceAccount "other"`, []fixture{deployment("crossplane-system", "other")}},
+		{"crossplane-system/provider-terdut can get", []fixture{deployment("crossplane-system", providerName), deployment("shop", providerName)}},
+		{"no admission policy limits", []fixture{unbound}},
+	} {
+		if _, out, errs := run(t, doctorCluster(true, append(tc.cluster, provider)...), "", "doctor"); !strings.Contains(out, tc.want) {
+			t.Errorf("want %q in:\n%s%s", tc.want, out, errs)
+		}
 	}
 }

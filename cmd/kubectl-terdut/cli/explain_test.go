@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/diagnosis"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
@@ -72,7 +73,8 @@ func summary(cause string) []string {
 
 // tenant returns a Tenant that is not Ready because of one condition.
 func tenant(cause string, conditions ...string) fixture {
-	return fixture{terdut, "Tenant", "orders", append(summary(cause), conditions...), []func(*unstructured.Unstructured){set("orders-db", "status", "secretRef", "name")}}
+	return fixture{terdut, "Tenant", "orders", append(summary(cause), conditions...),
+		[]func(*unstructured.Unstructured){set("orders-db", "status", "secretRef", "name")}}
 }
 
 // managed returns a managed resource whose Ready condition has a reason.
@@ -82,7 +84,8 @@ func managed(apiVersion, kind, ready string, mods ...func(*unstructured.Unstruct
 }
 
 func config(apiVersion, healthy string) fixture {
-	return fixture{apiVersion, "ClusterProviderConfig", "default", []string{"Healthy " + healthy}, []func(*unstructured.Unstructured){set("", "metadata", "namespace")}}
+	return fixture{apiVersion, "ClusterProviderConfig", "default", []string{"Healthy " + healthy},
+		[]func(*unstructured.Unstructured){set("", "metadata", "namespace")}}
 }
 
 var (
@@ -98,84 +101,133 @@ var (
 
 const verified = "LoginVerified True Available"
 
-// explained has problems that are not only in the parts of a Tenant. Package test/integration/cli has
+// explained has problems that are not only in the composed resources of a Tenant. Package test/integration/cli has
 // the others, with the conditions of the function. The first object is explained, and has the others
-// as its parts, except provider configs and packages. The result is the source of the problem, the
+// as its composed resources, except provider configs and packages. The result is the source of the problem, the
 // reason, the impact on applications, and the next command.
 var explained = []struct {
 	name, want string
 	objects    []fixture
 }{
-	{"ready", " |  | None | ", []fixture{{terdut, "Tenant", "orders", []string{"Ready True Available", verified}, []func(*unstructured.Unstructured){set("orders-db", "status", "secretRef", "name")}}}},
+	{
+		"ready", " |  | None | ",
+		[]fixture{{terdut, "Tenant", "orders", []string{"Ready True Available", verified},
+			[]func(*unstructured.Unstructured){set("orders-db", "status", "secretRef", "name")}}},
+	},
 	{"a name that is taken", "PGDatabase shop/orders-1a2b3c | Conflict | Failing | kubectl terdut adopt -n shop tenant/orders", []fixture{
 		tenant(`DatabaseReady False Conflict database "shop_orders" belongs to shop/orders (0f7d7a3e)`, "LoginVerified False Waiting"),
 		managed(pgGroup, "PGDatabase", `False Conflict database "shop_orders" belongs to shop/orders (0f7d7a3e)`),
 	}},
-	{"PostgreSQL is down, for an administrator", "ClusterProviderConfig default | InstanceUnreachable | Unknown | kubectl describe clusterproviderconfig.postgresql.terdut.ryuvia.com default", []fixture{
-		tenant("DatabaseReady Unknown InstanceUnreachable cannot connect to db.example.org:5432: connection refused", verified),
-		managed(pgGroup, "PGDatabase", "False InstanceUnreachable cannot connect to db.example.org:5432: connection refused", worked),
-		config(pgGroup, "False InstanceUnreachable cannot connect to db.example.org:5432: connection refused"),
-	}},
-	{"PostgreSQL is down, for an application team", "PGDatabase shop/orders-1a2b3c | InstanceUnreachable | Unknown | kubectl -n shop describe pgdatabase.postgresql.terdut.ryuvia.com orders-1a2b3c", []fixture{
-		tenant("DatabaseReady Unknown InstanceUnreachable cannot connect to db.example.org:5432: connection refused", verified),
-		managed(pgGroup, "PGDatabase", "False InstanceUnreachable cannot connect to db.example.org:5432: connection refused", worked),
-	}},
+	{"PostgreSQL is down, for an administrator",
+		"ClusterProviderConfig default | InstanceUnreachable | Unknown | kubectl describe clusterproviderconfig.postgresql.terdut.ryuvia.com default", []fixture{
+			tenant("DatabaseReady Unknown InstanceUnreachable cannot connect to db.example.org:5432: connection refused", verified),
+			managed(pgGroup, "PGDatabase", "False InstanceUnreachable cannot connect to db.example.org:5432: connection refused", worked),
+			config(pgGroup, "False InstanceUnreachable cannot connect to db.example.org:5432: connection refused"),
+		}},
+	{"PostgreSQL is down, for an application team",
+		"PGDatabase shop/orders-1a2b3c | InstanceUnreachable | Unknown | kubectl -n shop describe pgdatabase.postgresql.terdut.ryuvia.com orders-1a2b3c", []fixture{
+			tenant("DatabaseReady Unknown InstanceUnreachable cannot connect to db.example.org:5432: connection refused", verified),
+			managed(pgGroup, "PGDatabase", "False InstanceUnreachable cannot connect to db.example.org:5432: connection refused", worked),
+		}},
 	{"OpenBao is sealed", "ClusterProviderConfig default | Sealed | None | bao operator unseal", []fixture{
 		tenant("CredentialReady Unknown Sealed the server is sealed", verified),
 		managed(baoGroup, "BaoSecret", "False Sealed the server is sealed"),
 		config(baoGroup, "False Sealed the server is sealed or not initialised: unseal it"),
 	}},
-	{"creation", "Tenant shop/orders | NoConditions |  | kubectl -n shop wait --for=condition=Ready --timeout=5m tenant/orders", []fixture{{terdut, "Tenant", "orders", nil, []func(*unstructured.Unstructured){created(10 * time.Second)}}}},
-	{"functions that do not run", "Tenant shop/orders | NoConditions |  | kubectl get providers.pkg,functions.pkg", []fixture{{terdut, "Tenant", "orders", nil, []func(*unstructured.Unstructured){created(time.Hour)}}}},
-	{"provider that does not run", "Provider ryuvia-provider-terdut | UnhealthyPackageRevision | Failing | kubectl describe provider.pkg.crossplane.io ryuvia-provider-terdut", []fixture{
-		tenant(`DatabaseReady False Waiting Waiting for PGDatabase "orders-1a2b3c" to report PreflightPassed for its current spec.`),
-		{pgGroup, "PGDatabase", "orders-1a2b3c", nil, nil},
-		{"pkg.crossplane.io/v1", "Provider", "ryuvia-provider-terdut", []string{"Healthy False UnhealthyPackageRevision the Deployment is not available"}, []func(*unstructured.Unstructured){
-			set("", "metadata", "namespace"), set("ghcr.io/ryuvia/provider-terdut:v0.1.0", "spec", "package"),
+	{
+		"creation", "Tenant shop/orders | NoConditions |  | kubectl -n shop wait --for=condition=Ready --timeout=5m tenant/orders",
+		[]fixture{{terdut, "Tenant", "orders", nil, []func(*unstructured.Unstructured){created(10 * time.Second)}}},
+	},
+	{
+		"functions that do not run", "Tenant shop/orders | NoConditions |  | kubectl get providers.pkg,functions.pkg",
+		[]fixture{{terdut, "Tenant", "orders", nil, []func(*unstructured.Unstructured){created(time.Hour)}}},
+	},
+	{"provider that does not run",
+		"Provider ryuvia-provider-terdut | UnhealthyPackageRevision | Failing | kubectl describe provider.pkg.crossplane.io ryuvia-provider-terdut", []fixture{
+			tenant(`DatabaseReady False Waiting Waiting for PGDatabase "orders-1a2b3c" to report PreflightPassed for its current spec.`),
+			{pgGroup, "PGDatabase", "orders-1a2b3c", nil, nil},
+			{"pkg.crossplane.io/v1", "Provider", "ryuvia-provider-terdut", []string{"Healthy False UnhealthyPackageRevision the Deployment is not available"},
+				[]func(*unstructured.Unstructured){
+					set("", "metadata", "namespace"), set("ghcr.io/ryuvia/provider-terdut:v0.1.0", "spec", "package"),
+				}},
 		}},
-	}},
-	{"missing right of Crossplane", "Tenant shop/orders | ReconcileError |  | kubectl -n shop describe tenant orders", []fixture{{terdut, "Tenant", "orders", []string{
-		`Synced False ReconcileError cannot apply composed resource "external-secret": externalsecrets.external-secrets.io is forbidden`, "Ready False Creating",
-	}, nil}}},
-	{"error of a managed resource", "BaoSecret shop/orders-1a2b3c | ReconcileError | Unknown | kubectl -n shop describe baosecret.openbao.terdut.ryuvia.com orders-1a2b3c", []fixture{
-		tenant(`CredentialReady False ReconcileError BaoSecret "orders-1a2b3c" is not Synced. See its conditions.`),
-		{baoGroup, "BaoSecret", "orders-1a2b3c", []string{"Ready False Creating", "Synced False ReconcileError observe failed: cannot get the controlling Tenant"}, nil},
-	}},
-	{"paused", "Tenant shop/orders | ReconcilePaused |  | kubectl -n shop annotate tenant orders crossplane.io/paused-", []fixture{{terdut, "Tenant", "orders", []string{"Synced False ReconcilePaused Reconciliation is paused via the pause annotation"}, nil}}},
-	{"deletion that waits for a server", "PGDatabase shop/orders-1a2b3c | Degraded |  | kubectl -n shop describe pgdatabase.postgresql.terdut.ryuvia.com orders-1a2b3c", []fixture{
-		{terdut, "Tenant", "orders", []string{"Ready True Available", "Available True Available"}, []func(*unstructured.Unstructured){deleted}},
-		{baoGroup, "BaoSecret", "orders-1a2b3c", []string{`RecordReady False InUse waiting for the deletion of PGDatabase "orders-1a2b3c"`, "Ready False Deleting"}, []func(*unstructured.Unstructured){deleted}},
-		{pgGroup, "PGDatabase", "orders-1a2b3c", []string{"DatabaseReady Unknown Degraded cannot connect to db.example.org:5432", "Ready False Deleting"}, []func(*unstructured.Unstructured){deleted}},
-	}},
-	{"on-call server that does not start", "TerdutServer shop/terdut | ProgressDeadlineExceeded | Failing | kubectl -n shop logs deployment/terdut-1a2b3c", []fixture{
-		{terdut, "TerdutServer", "terdut", summary(`ServerReady False ProgressDeadlineExceeded Deployment "terdut-1a2b3c" failed. See its conditions and its Pods.`), nil},
-		{"apps/v1", "Deployment", "terdut-1a2b3c", []string{"Available False MinimumReplicasUnavailable", "Progressing False ProgressDeadlineExceeded"}, nil},
-	}},
+	{"missing permission of Crossplane", "Tenant shop/orders | ReconcileError |  | kubectl -n shop describe tenant orders",
+		[]fixture{{terdut, "Tenant", "orders", []string{
+			`Synced False ReconcileError cannot apply composed resource "external-secret": externalsecrets.external-secrets.io is forbidden`, "Ready False Creating",
+		}, nil}}},
+	{"error of a managed resource",
+		"BaoSecret shop/orders-1a2b3c | ReconcileError | Unknown | kubectl -n shop describe baosecret.openbao.terdut.ryuvia.com orders-1a2b3c", []fixture{
+			tenant(`CredentialReady False ReconcileError BaoSecret "orders-1a2b3c" is not Synced. See its conditions.`),
+			{
+				baoGroup, "BaoSecret", "orders-1a2b3c", []string{"Ready False Creating", "Synced False ReconcileError observe failed: cannot get the controlling Tenant"},
+				nil,
+			},
+		}},
+	{
+		"paused", "Tenant shop/orders | ReconcilePaused |  | kubectl -n shop annotate tenant orders crossplane.io/paused-",
+		[]fixture{{terdut, "Tenant", "orders", []string{"Synced False ReconcilePaused Reconciliation is paused via the pause annotation"}, nil}},
+	},
+	{"deletion that waits for a server",
+		"PGDatabase shop/orders-1a2b3c | Degraded |  | kubectl -n shop describe pgdatabase.postgresql.terdut.ryuvia.com orders-1a2b3c", []fixture{
+			{terdut, "Tenant", "orders", []string{"Ready True Available", "Available True Available"}, []func(*unstructured.Unstructured){deleted}},
+			{
+				baoGroup, "BaoSecret", "orders-1a2b3c", []string{`RecordReady False InUse waiting for the deletion of PGDatabase "orders-1a2b3c"`, "Ready False Deleting"},
+				[]func(*unstructured.Unstructured){deleted},
+			},
+			{
+				pgGroup, "PGDatabase", "orders-1a2b3c", []string{"DatabaseReady Unknown Degraded cannot connect to db.example.org:5432", "Ready False Deleting"},
+				[]func(*unstructured.Unstructured){deleted},
+			},
+		}},
+	{"on-call server that does not start", "TerdutServer shop/terdut | ProgressDeadlineExceeded | Failing | kubectl -n shop logs deployment/terdut-1a2b3c",
+		[]fixture{
+			{
+				terdut, "TerdutServer", "terdut",
+				summary(`ServerReady False ProgressDeadlineExceeded Deployment "terdut-1a2b3c" failed. See its conditions and its Pods.`), nil,
+			},
+			{"apps/v1", "Deployment", "terdut-1a2b3c", []string{"Available False MinimumReplicasUnavailable", "Progressing False ProgressDeadlineExceeded"}, nil},
+		}},
 	{"on-call server without its Secret", "TerdutServer shop/terdut | NotFound | None | kubectl -n shop describe terdutserver terdut", []fixture{
 		{terdut, "TerdutServer", "terdut", []string{
 			"Ready True Available", `DatabaseCredentialCurrent False NotFound Secret "terdut-db" does not exist, so new replicas cannot start.`,
 		}, nil},
-		{"apps/v1", "Deployment", "terdut-1a2b3c", []string{"Available True MinimumReplicasAvailable"}, []func(*unstructured.Unstructured){set(int64(2), "status", "availableReplicas")}},
+		{
+			"apps/v1", "Deployment", "terdut-1a2b3c", []string{"Available True MinimumReplicasAvailable"},
+			[]func(*unstructured.Unstructured){set(int64(2), "status", "availableReplicas")},
+		},
 	}},
 	{"on-call server in creation", "TerdutServer shop/terdut | Waiting | Failing | kubectl -n shop describe terdutserver terdut", []fixture{
-		{terdut, "TerdutServer", "terdut", append(summary("ServerReady False Waiting waiting for the Deployment"), "DatabaseCredentialCurrent Unknown AccessNotApproved no grant"), nil},
+		{
+			terdut, "TerdutServer", "terdut", append(summary("ServerReady False Waiting waiting for the Deployment"),
+				"DatabaseCredentialCurrent Unknown AccessNotApproved no grant"), nil,
+		},
 	}},
-	{"team that is not allowed", "Team shop/payments-1a2b3c | RefNotPermitted |  | kubectl -n shop describe team.oncall.terdut.ryuvia.com payments-1a2b3c", []fixture{
-		{terdut, "TerdutTeam", "payments", summary(`TeamReady False RefNotPermitted Team "payments-1a2b3c": ProviderConfig "terdut" does not allow Teams of namespace "shop"`), nil},
-		{oncall, "Team", "payments-1a2b3c", []string{`Ready False RefNotPermitted ProviderConfig "terdut" does not allow Teams of namespace "shop"`}, nil},
-	}},
-	{"contract with a missing key", "SecretCheck shop/orders-1a2b3c | MissingRequiredKey | Unknown | kubectl -n shop describe secretcheck.secrets.terdut.ryuvia.com orders-1a2b3c", []fixture{
-		{terdut, "SecretContract", "orders", []string{"KeysValid False MissingRequiredKey key \"password\" is missing", "Satisfied False MissingRequiredKey key \"password\" is missing", "Ready False Creating"},
-			[]func(*unstructured.Unstructured){set("orders-db", "spec", "secretRef", "name")}},
-		{"secrets." + terdut, "SecretCheck", "orders-1a2b3c", []string{"Ready False MissingRequiredKey key \"password\" is missing"}, nil},
-	}},
+	{"team that is not allowed", "Team shop/payments-1a2b3c | RefNotPermitted |  | kubectl -n shop describe team.oncall.terdut.ryuvia.com payments-1a2b3c",
+		[]fixture{
+			{
+				terdut, "TerdutTeam", "payments",
+				summary(`TeamReady False RefNotPermitted Team "payments-1a2b3c": ProviderConfig "terdut" does not allow Teams of namespace "shop"`), nil,
+			},
+			{oncall, "Team", "payments-1a2b3c", []string{`Ready False RefNotPermitted ProviderConfig "terdut" does not allow Teams of namespace "shop"`}, nil},
+		}},
+	{"contract with a missing key",
+		"SecretCheck shop/orders-1a2b3c | MissingRequiredKey | Unknown | kubectl -n shop describe secretcheck.secrets.terdut.ryuvia.com orders-1a2b3c", []fixture{
+			{
+				terdut, "SecretContract", "orders", []string{"KeysValid False MissingRequiredKey key \"password\" is missing",
+					"Satisfied False MissingRequiredKey key \"password\" is missing", "Ready False Creating"},
+				[]func(*unstructured.Unstructured){set("orders-db", "spec", "secretRef", "name")}},
+			{"secrets." + terdut, "SecretCheck", "orders-1a2b3c", []string{"Ready False MissingRequiredKey key \"password\" is missing"}, nil},
+		}},
 	{"contract whose workload has old values", "SecretContract shop/orders | RestartNotApproved |  | kubectl -n shop describe secretcontract orders", []fixture{
 		{terdut, "SecretContract", "orders", []string{"Satisfied True RulesSatisfied", "WorkloadsCurrent False RestartNotApproved", "Ready True Available"}, nil},
 	}},
 	{"contract that restarts its workload", " |  |  | ", []fixture{
 		{terdut, "SecretContract", "orders", []string{"Satisfied True RulesSatisfied", "WorkloadsCurrent False RolloutInProgress", "Ready True Available"}, nil},
 	}},
-	{"provider config", "ClusterProviderConfig default | InsufficientPrivilege |  | kubectl describe clusterproviderconfig.postgresql.terdut.ryuvia.com default", []fixture{config(pgGroup, "False InsufficientPrivilege grant the management role: CREATEDB")}},
+	{
+		"provider config", "ClusterProviderConfig default | InsufficientPrivilege |  | kubectl describe clusterproviderconfig.postgresql.terdut.ryuvia.com default",
+		[]fixture{config(pgGroup, "False InsufficientPrivilege grant the management role: CREATEDB")},
+	},
 }
 
 // clusterOf returns a client for the objects, with references from the first one to the others.
@@ -207,7 +259,7 @@ func TestExplain(t *testing.T) {
 			t.Log("\n" + text)
 
 			code, out, errs := run(t, kube, "", "explain", arg, "-o", "json")
-			var found []explanation
+			var found []diagnosis.Explanation
 			if err := json.Unmarshal([]byte(out), &found); err != nil || len(found) != 1 {
 				t.Fatalf("got %d explanations: %v: %s", len(found), err, errs)
 			}
@@ -235,7 +287,7 @@ func TestExplainClaims(t *testing.T) {
 	_, want, _ := run(t, clusterOf(explained[1].objects), "", "explain", "tenant/orders")
 
 	claim.mods = append(claim.mods, set(map[string]any{"apiVersion": terdut, "kind": "XTenant", "name": "orders-x"}, "spec", "resourceRef"))
-	database.mods = append(database.mods, set("orders", "metadata", "labels", labelClaim))
+	database.mods = append(database.mods, set("orders", "metadata", "labels", "crossplane.io/claim-name"))
 	composite := fixture{terdut, "XTenant", "orders-x", nil, []func(*unstructured.Unstructured){
 		set("", "metadata", "namespace"),
 		set([]any{map[string]any{"apiVersion": pgGroup, "kind": "PGDatabase", "name": database.name, "namespace": "shop"}}, "spec", "resourceRefs"),
@@ -258,7 +310,8 @@ func TestExplainRejectedClaim(t *testing.T) {
 		set(int64(2), "metadata", "generation"), set(int64(1), "status", "observedGeneration"),
 		set(map[string]any{"apiVersion": terdut, "kind": "XTenant", "name": "orders-x"}, "spec", "resourceRef"),
 	}}
-	composite := fixture{terdut, "XTenant", "orders-x", []string{"Synced False ReconcileError spec.extensions: unknown field"}, []func(*unstructured.Unstructured){set("", "metadata", "namespace")}}
+	composite := fixture{terdut, "XTenant", "orders-x", []string{"Synced False ReconcileError spec.extensions: unknown field"},
+		[]func(*unstructured.Unstructured){set("", "metadata", "namespace")}}
 	kube := fake.NewClientBuilder().WithObjects(claim.object(), composite.object()).Build()
 	code, out, _ := run(t, kube, "", "explain", "tenant/orders")
 	for _, want := range []string{"a function or Crossplane rejected something", "XTenant orders-x reports ReconcileError:\n  spec.extensions: unknown field"} {
@@ -277,9 +330,9 @@ func TestExplainNamespace(t *testing.T) {
 	ready.name = "ready"
 	kube := clusterOf([]fixture{tenant(`SecretProjected False SecretImmutable Secret "orders-db" is immutable`, verified), ready, other})
 
-	documented, _ := reasons.Find(reasons.Tenant, "SecretProjected", "SecretImmutable")
+	documented, _ := reasons.Tenant.Find("SecretProjected", "SecretImmutable")
 	code, out, errs := run(t, kube, "", "explain", "-o", "json")
-	want := strings.NewReplacer("MEANING", documented.Meaning, "ACTION", documented.Action, "URL", documented.URL).Replace(`[
+	want := strings.NewReplacer("MEANING", documented.Meaning, "ACTION", documented.Action, "URL", reasons.Page("reference/reasons.md#tenant")).Replace(`[
   {
     "kind": "Tenant",
     "namespace": "shop",
@@ -316,7 +369,7 @@ func TestExplainNamespace(t *testing.T) {
 		},
 	})
 	if code, _, errs := run(t, noTeams, "", "explain", "-n", "empty"); code != exitOK || !strings.HasSuffix(errs, "list them: TerdutTeam\n") {
-		t.Errorf("explain without a right: exit code %d, errors %q", code, errs)
+		t.Errorf("explain without a permission: exit code %d, errors %q", code, errs)
 	}
 }
 

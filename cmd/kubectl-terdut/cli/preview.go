@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,16 +17,15 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/openapi3"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	contractfunction "github.com/ryuvia/provider-terdut/functions/secretcontract/function"
 	tenantfunction "github.com/ryuvia/provider-terdut/functions/tenant/function"
 	serverfunction "github.com/ryuvia/provider-terdut/functions/terdutserver/function"
@@ -46,47 +44,40 @@ func functions() map[schema.GroupVersionKind]fnv1.FunctionRunnerServiceServer {
 }
 
 func (c *command) preview() *cobra.Command {
-	output := ""
-	preview := &cobra.Command{
+	return c.withOutput(&cobra.Command{
 		Use:   "preview",
 		Short: "Show what an upgrade to the version of this plugin would change",
 		Long: "Show which objects and fields would change if the composition functions of the cluster had the version of this plugin.\n\n" +
 			"The command runs the functions of this plugin with the objects of the cluster, and changes nothing. It checks all namespaces unless\n" +
-			"you select one with -n. You need the right to list Tenants, TerdutServers, TerdutTeams and SecretContracts and their composed resources.\n\n" +
+			"you select one with -n. You need the permission to list Tenants, TerdutServers, TerdutTeams and SecretContracts and their composed resources.\n\n" +
 			"Exit codes: 0 nothing changes, 1 something changes, 2 the command failed or could not check everything.",
 		Example: "  kubectl terdut preview\n  kubectl terdut preview -n shop -o json",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := validateOutput(output); err != nil {
-				return err
-			}
-			kube, namespace, err := c.connect()
-			if err != nil {
-				return err
-			}
-			if !cmd.Flags().Changed(clientcmd.FlagNamespace) {
-				namespace = metav1.NamespaceAll
-			}
-			cfg, err := c.config.ClientConfig()
-			if err != nil {
-				return fmt.Errorf("cannot read the kubeconfig: %w", err)
-			}
-			api, err := discovery.NewDiscoveryClientForConfig(cfg)
-			if err != nil {
-				return fmt.Errorf("cannot connect to the cluster: %w", err)
-			}
-			p := &previewer{
-				functions: functions(), cluster: &snapshot{kube: kube, namespace: namespace},
-				merger: merger{schemas: openapi3.NewRoot(api.OpenAPIV3())}, changes: []change{},
-			}
-			if err := p.run(cmd.Context()); err != nil {
-				return err
-			}
-			return c.printChanges(p, output)
-		},
+		RunE:    c.connected(c.runPreview),
+	})
+}
+
+func (c *command) runPreview(ctx context.Context, _ []string) error {
+	api, err := discovery.NewDiscoveryClientForConfig(c.rest)
+	if err != nil {
+		return fmt.Errorf("cannot connect to the cluster: %w", err)
 	}
-	preview.Flags().StringVarP(&output, "output", "o", "", "Output format: json. Default: text.")
-	return preview
+	if _, hasFlag, _ := c.config.Namespace(); !hasFlag {
+		c.namespace = metav1.NamespaceAll
+	}
+	p := &previewer{
+		functions: functions(), changes: []change{},
+		cluster: &snapshot{kube: c.kube, namespace: c.namespace, lists: map[listKey]map[string]*objects.Object{}},
+		merger:  merger{schemas: openapi3.NewRoot(api.OpenAPIV3()), versions: map[schema.GroupVersion]apiVersion{}},
+	}
+	if err := p.run(ctx); err != nil {
+		return err
+	}
+	err = c.print(p.changes, func() { c.printChanges(p) })
+	if len(p.skipped) > 0 {
+		return fmt.Errorf("cannot preview all objects:\n  %s", strings.Join(p.skipped, "\n  "))
+	}
+	return cmp.Or(err, problemIf(len(p.changes) > 0))
 }
 
 // A change is an object that an upgrade would change.
@@ -102,8 +93,8 @@ type change struct {
 	Message string        `json:"message,omitempty"`
 }
 
-func changeOf(u *unstructured.Unstructured, owner, action string) change {
-	return change{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName(), Owner: owner, Action: action}
+func changeOf(u *objects.Object, owner, action string, fields ...fieldChange) change {
+	return change{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName(), Owner: owner, Action: action, Fields: fields}
 }
 
 // A previewer finds what the functions of this version would change.
@@ -119,7 +110,7 @@ type previewer struct {
 }
 
 func (p *previewer) run(ctx context.Context) error {
-	for _, k := range composites() {
+	for _, k := range objects.Composites() {
 		found, err := p.cluster.list(ctx, k.GroupVersionKind, p.cluster.namespace)
 		if meta.IsNoMatchError(err) {
 			continue // The packages for this kind are not installed.
@@ -127,17 +118,17 @@ func (p *previewer) run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, u := range found {
+		for _, key := range slices.Sorted(maps.Keys(found)) {
+			u := found[key]
 			if u.GetDeletionTimestamp() != nil {
 				continue
 			}
-			o, _ := newObject(u)
 			changes, err := p.preview(ctx, k.GroupVersionKind, u)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if err != nil {
-				p.skipped = append(p.skipped, fmt.Sprintf("%s: %v", o.title(), err))
+				p.skipped = append(p.skipped, fmt.Sprintf("%s: %v", u.Title(), err))
 				continue
 			}
 			p.checked++
@@ -148,26 +139,24 @@ func (p *previewer) run(ctx context.Context) error {
 }
 
 // preview returns what changes for a composite resource or claim.
-func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, subject *unstructured.Unstructured) ([]change, error) {
-	o, h := newObject(subject)
-	xr, owner := subject, o.title()
-	if r := h.Spec.ResourceRef; r != nil {
+func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, subject *objects.Object) ([]change, error) {
+	xr, owner := subject, subject.Title()
+	if r := subject.CompositeRef(); r != nil {
 		var err error
 		if xr, err = p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Name: r.Name}); err != nil || xr == nil {
 			return nil, cmp.Or(err, fmt.Errorf("%s %q does not exist", r.Kind, r.Name))
 		}
-		o, h = newObject(xr)
 	}
-	if err := p.checkPipeline(ctx, cmp.Or(o.text("spec", "crossplane", "compositionRef", "name"), o.text("spec", "compositionRef", "name"))); err != nil {
+	if err := p.checkPipeline(ctx, cmp.Or(xr.Text("spec", "crossplane", "compositionRef", "name"), xr.Text("spec", "compositionRef", "name"))); err != nil {
 		return nil, err
 	}
-	observed := map[string]*unstructured.Unstructured{}
-	for _, r := range slices.Concat(h.Spec.Crossplane.ResourceRefs, h.Spec.ResourceRefs) {
+	observed := map[string]*objects.Object{}
+	for _, r := range xr.ResourceRefs() {
 		u, err := p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Namespace: cmp.Or(r.Namespace, xr.GetNamespace()), Name: r.Name})
 		if err != nil {
 			return nil, err
 		}
-		// As in Crossplane, resources with another controller are not part of the composite resource.
+		// As in Crossplane, resources with another controller are not composed by the composite resource.
 		if u != nil && metav1.IsControlledBy(u, xr) {
 			observed[u.GetAnnotations()[annotationResourceName]] = u
 		}
@@ -185,7 +174,7 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 	}
 	changes, err := p.composed(rsp, owner, observed)
 	if err != nil || len(changes) > 0 {
-		// The status of the composite resource follows its parts, so it only changes for a while.
+		// The status of the composite resource follows its composed resources, so it only changes for a while.
 		return changes, err
 	}
 	want, err := desiredStatus(xr, rsp)
@@ -196,15 +185,13 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 	if err != nil || len(fields) == 0 {
 		return nil, err
 	}
-	c := changeOf(subject, owner, "Update")
-	c.Fields = fields
-	return []change{c}, nil
+	return []change{changeOf(subject, owner, "Update", fields...)}, nil
 }
 
 // checkPipeline returns an error if a Composition calls other functions too. They can change the
 // result.
 func (p *previewer) checkPipeline(ctx context.Context, composition string) error {
-	u, err := p.cluster.get(ctx, schema.GroupVersionKind{Group: "apiextensions.crossplane.io", Version: "v1", Kind: "Composition"}, types.NamespacedName{Name: composition})
+	u, err := p.cluster.get(ctx, schema.FromAPIVersionAndKind("apiextensions.crossplane.io/v1", "Composition"), types.NamespacedName{Name: composition})
 	if err != nil {
 		return err
 	}
@@ -221,7 +208,8 @@ func (p *previewer) checkPipeline(ctx context.Context, composition string) error
 const maxCalls = 6
 
 // call calls a function like Crossplane, until it has the resources that it requires.
-func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer, xr *unstructured.Unstructured, observed map[string]*unstructured.Unstructured) (*fnv1.RunFunctionResponse, error) {
+func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer, xr *objects.Object,
+	observed map[string]*objects.Object) (*fnv1.RunFunctionResponse, error) {
 	composite, err := structpb.NewStruct(xr.Object)
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode it for the function: %w", err)
@@ -266,7 +254,7 @@ func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer
 const annotationResourceName = "crossplane.io/composition-resource-name"
 
 // composed returns the changes of composed resources.
-func (p *previewer) composed(rsp *fnv1.RunFunctionResponse, owner string, observed map[string]*unstructured.Unstructured) ([]change, error) {
+func (p *previewer) composed(rsp *fnv1.RunFunctionResponse, owner string, observed map[string]*objects.Object) ([]change, error) {
 	var out []change
 	desired := rsp.GetDesired().GetResources()
 	for _, name := range slices.Sorted(maps.Keys(observed)) {
@@ -275,10 +263,7 @@ func (p *previewer) composed(rsp *fnv1.RunFunctionResponse, owner string, observ
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(desired)) {
-		want, err := decode(desired[name].GetResource())
-		if err != nil {
-			return nil, err
-		}
+		want := decode(desired[name].GetResource())
 		live, ok := observed[name]
 		if !ok {
 			out = append(out, changeOf(want, owner, "Create"))
@@ -289,16 +274,14 @@ func (p *previewer) composed(rsp *fnv1.RunFunctionResponse, owner string, observ
 		want.SetNamespace(live.GetNamespace())
 		want.SetGenerateName(live.GetGenerateName())
 		want.SetOwnerReferences(live.GetOwnerReferences())
-		want.SetLabels(withKeys(want.GetLabels(), live.GetLabels(), "crossplane.io/composite", labelClaim, "crossplane.io/claim-namespace"))
+		want.SetLabels(withKeys(want.GetLabels(), live.GetLabels(), "crossplane.io/composite", objects.LabelClaim, "crossplane.io/claim-namespace"))
 		want.SetAnnotations(withKeys(want.GetAnnotations(), live.GetAnnotations(), annotationResourceName))
 		fields, err := p.merger.apply(live, want, "apiextensions.crossplane.io/composed", "")
 		if err != nil {
 			return nil, err
 		}
 		if len(fields) > 0 {
-			c := changeOf(live, owner, "Update")
-			c.Fields = fields
-			out = append(out, c)
+			out = append(out, changeOf(live, owner, "Update", fields...))
 		}
 	}
 	return out, nil
@@ -317,26 +300,15 @@ func withKeys(m, from map[string]string, keys ...string) map[string]string {
 	return m
 }
 
-// decode returns an object in the result of a function. Numbers get the same types as those of
-// objects from the cluster.
-func decode(s *structpb.Struct) (*unstructured.Unstructured, error) {
-	u := &unstructured.Unstructured{}
-	b, err := protojson.Marshal(s)
-	if err == nil {
-		err = json.Unmarshal(b, &u.Object)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("cannot decode the result of the function: %w", err)
-	}
-	return u, nil
+// decode returns an object in the result of a function.
+func decode(s *structpb.Struct) *objects.Object {
+	m, _ := normalize(s.AsMap()).(map[string]any)
+	return &objects.Object{Unstructured: &unstructured.Unstructured{Object: m}}
 }
 
 // desiredStatus returns the status that Crossplane applies, with the conditions that follow.
-func desiredStatus(xr *unstructured.Unstructured, rsp *fnv1.RunFunctionResponse) (*unstructured.Unstructured, error) {
-	want, err := decode(rsp.GetDesired().GetComposite().GetResource())
-	if err != nil {
-		return nil, err
-	}
+func desiredStatus(xr *objects.Object, rsp *fnv1.RunFunctionResponse) (*objects.Object, error) {
+	want := decode(rsp.GetDesired().GetComposite().GetResource())
 	want.SetAPIVersion(xr.GetAPIVersion())
 	want.SetKind(xr.GetKind())
 	want.SetNamespace(xr.GetNamespace())
@@ -361,9 +333,9 @@ func desiredStatus(xr *unstructured.Unstructured, rsp *fnv1.RunFunctionResponse)
 	}
 	switch rsp.GetDesired().GetComposite().GetReady() {
 	case fnv1.Ready_READY_TRUE:
-		update(typeReady, "True", string(xpv2.ReasonAvailable), "")
+		update(objects.Ready, "True", string(xpv2.ReasonAvailable), "")
 	case fnv1.Ready_READY_FALSE:
-		update(typeReady, "False", string(xpv2.ReasonCreating), "")
+		update(objects.Ready, "False", string(xpv2.ReasonCreating), "")
 	case fnv1.Ready_READY_UNSPECIFIED: // Crossplane checks the composed resources.
 	}
 	if len(conditions) == 0 {
@@ -378,8 +350,7 @@ type snapshot struct {
 	// namespace to read, or "" for all.
 	namespace string
 
-	lists map[listKey][]*unstructured.Unstructured
-	byKey map[listKey]map[types.NamespacedName]*unstructured.Unstructured
+	lists map[listKey]map[string]*objects.Object
 }
 
 type listKey struct {
@@ -388,41 +359,29 @@ type listKey struct {
 	namespace string
 }
 
-// list returns the objects of a kind in a namespace, or at least those.
-func (s *snapshot) list(ctx context.Context, gvk schema.GroupVersionKind, namespace string) ([]*unstructured.Unstructured, error) {
+// list returns the objects of a kind by NAMESPACE/NAME. It can include other namespaces.
+func (s *snapshot) list(ctx context.Context, gvk schema.GroupVersionKind, namespace string) (map[string]*objects.Object, error) {
 	if s.namespace == metav1.NamespaceAll {
 		namespace = metav1.NamespaceAll
 	}
 	key := listKey{gvk, namespace}
-	if found, ok := s.lists[key]; ok {
-		return found, nil
+	if s.lists[key] == nil {
+		found, err := objects.List(ctx, s.kube, gvk, client.InNamespace(namespace))
+		if err != nil {
+			return nil, err
+		}
+		s.lists[key] = map[string]*objects.Object{}
+		for _, o := range found {
+			s.lists[key][client.ObjectKeyFromObject(o).String()] = o
+		}
 	}
-	l := &unstructured.UnstructuredList{}
-	l.SetGroupVersionKind(gvk)
-	if err := s.kube.List(ctx, l, client.InNamespace(namespace)); err != nil {
-		return nil, fmt.Errorf("cannot list objects of kind %s: %w", gvk.Kind, err)
-	}
-	if s.lists == nil {
-		s.lists, s.byKey = map[listKey][]*unstructured.Unstructured{}, map[listKey]map[types.NamespacedName]*unstructured.Unstructured{}
-	}
-	found, byKey := make([]*unstructured.Unstructured, 0, len(l.Items)), make(map[types.NamespacedName]*unstructured.Unstructured, len(l.Items))
-	for i := range l.Items {
-		found = append(found, &l.Items[i])
-		byKey[client.ObjectKeyFromObject(&l.Items[i])] = &l.Items[i]
-	}
-	s.lists[key], s.byKey[key] = found, byKey
-	return found, nil
+	return s.lists[key], nil
 }
 
 // get returns an object, or nil if it does not exist.
-func (s *snapshot) get(ctx context.Context, gvk schema.GroupVersionKind, key types.NamespacedName) (*unstructured.Unstructured, error) {
-	if _, err := s.list(ctx, gvk, key.Namespace); err != nil {
-		return nil, err
-	}
-	if s.namespace == metav1.NamespaceAll {
-		return s.byKey[listKey{gvk, metav1.NamespaceAll}][key], nil
-	}
-	return s.byKey[listKey{gvk, key.Namespace}][key], nil
+func (s *snapshot) get(ctx context.Context, gvk schema.GroupVersionKind, key types.NamespacedName) (*objects.Object, error) {
+	found, err := s.list(ctx, gvk, key.Namespace)
+	return found[key.String()], err
 }
 
 // required returns the resources that a function requires.
@@ -433,7 +392,8 @@ func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector
 		return nil, err
 	}
 	matching, out := labels.SelectorFromSet(selector.GetMatchLabels().GetLabels()), &fnv1.Resources{}
-	for _, u := range found {
+	for _, key := range slices.Sorted(maps.Keys(found)) {
+		u := found[key]
 		_, byName := selector.GetMatch().(*fnv1.ResourceSelector_MatchName)
 		if selector.GetNamespace() != "" && u.GetNamespace() != selector.GetNamespace() ||
 			byName && u.GetName() != selector.GetMatchName() || !matching.Matches(labels.Set(u.GetLabels())) {
@@ -448,24 +408,7 @@ func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector
 	return out, nil
 }
 
-func (c *command) printChanges(p *previewer, output string) error {
-	if output == formatJSON {
-		if err := c.printJSON(p.changes); err != nil {
-			return err
-		}
-	} else {
-		c.printChangesText(p)
-	}
-	if len(p.skipped) > 0 {
-		return fmt.Errorf("cannot preview all objects:\n  %s", strings.Join(p.skipped, "\n  "))
-	}
-	if len(p.changes) > 0 {
-		return exit(exitProblem)
-	}
-	return nil
-}
-
-func (c *command) printChangesText(p *previewer) {
+func (c *command) printChanges(p *previewer) {
 	owners := map[string]bool{}
 	for _, x := range p.changes {
 		owners[x.Owner] = true
@@ -475,17 +418,17 @@ func (c *command) printChangesText(p *previewer) {
 		}
 		switch x.Action {
 		case "Create":
-			_, _ = fmt.Fprintf(c.Out, "%s is created.\n", name)
+			c.printf("%s is created.\n", name)
 		case "Delete":
-			_, _ = fmt.Fprintf(c.Out, "%s is DELETED.\n", name)
+			c.printf("%s is DELETED.\n", name)
 		case "Fail":
-			_, _ = fmt.Fprintf(c.Out, "%s is rejected by the function: %s\n", name, x.Message)
+			c.printf("%s is rejected by the function: %s\n", name, x.Message)
 		default:
-			_, _ = fmt.Fprintf(c.Out, "%s changes:\n", name)
+			c.printf("%s changes:\n", name)
 			for _, f := range x.Fields {
-				_, _ = fmt.Fprintf(c.Out, "  %s\n", f)
+				c.printf("  %s\n", f)
 			}
 		}
 	}
-	_, _ = fmt.Fprintf(c.Out, "Version %s of the functions changes %d of %d Tenants, TerdutServers, TerdutTeams and SecretContracts.\n", version.Version, len(owners), p.checked)
+	c.printf("Version %s of the functions changes %d of %d Tenants, TerdutServers, TerdutTeams and SecretContracts.\n", version.Version, len(owners), p.checked)
 }

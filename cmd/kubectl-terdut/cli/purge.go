@@ -2,24 +2,23 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/retained"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
 func (c *command) purge() *cobra.Command {
-	s, confirmed := selection{}, ""
+	f, confirmed := &retained.Finder{Out: c.Out, ErrOut: c.ErrOut}, ""
 	purge := &cobra.Command{
 		Use:   "purge OWNER|NAME",
 		Short: "Delete what a deleted object left behind, after a confirmation",
@@ -29,91 +28,70 @@ func (c *command) purge() *cobra.Command {
 			"data that the provider has not marked as retained, or a database with open sessions.\n\n" + loginHelp,
 		Example: "  kubectl terdut purge shop/orders",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			kube, _, err := c.connect()
-			if err != nil {
-				return err
-			}
-			all, err := c.leftovers(cmd.Context(), kube, s)
-			if err != nil {
-				return err
-			}
-			name := args[0]
-			all = slices.DeleteFunc(all, func(l leftover) bool { return l.Owner != name && l.Name != name })
-			if len(all) == 0 {
-				return fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", name)
-			}
-			if err := c.printLeftovers(all); err != nil {
-				return err
-			}
-			for _, l := range all {
-				if l.remove == nil {
-					return fmt.Errorf("nothing was deleted: %s %q is not marked as retained, because its object disappeared while the server did not answer, or in another way. "+
-						"To delete it, see %s", strings.ToLower(l.Kind), l.Name, reasons.Page("kubectl.md#delete-it"))
-				}
-			}
-			if err := c.warnSuccessors(cmd.Context(), kube, all); err != nil {
-				return err
-			}
-			if confirmed == "" {
-				_, _ = fmt.Fprintf(c.Out, "\nThis deletes the data above permanently. Type %s to confirm: ", name)
-				answer := make(chan string, 1)
-				go func() {
-					line, _ := bufio.NewReader(c.In).ReadString('\n') // Without an answer, nothing is deleted.
-					answer <- strings.TrimSpace(line)
-				}()
-				select {
-				case confirmed = <-answer:
-				case <-cmd.Context().Done(): // Ctrl-C does not end the read.
-				}
-			}
-			if confirmed != name {
-				return errors.New("not confirmed, nothing was deleted")
-			}
-			// Without a login, the owner can have left more behind.
-			incomplete := c.incomplete && slices.ContainsFunc(all, func(l leftover) bool { return l.Owner == name })
-			for _, l := range all {
-				stays, err := l.remove(cmd.Context())
-				if err != nil {
-					return fmt.Errorf("cannot delete %s %q: %w", strings.ToLower(l.Kind), l.Name, err)
-				}
-				incomplete = incomplete || stays
-				if stays && l.Kind == "Role" {
-					continue
-				}
-				_, _ = fmt.Fprintf(c.Out, "Deleted %s %q.\n", strings.ToLower(l.Kind), l.Name)
-			}
-			if incomplete {
-				return exit(exitProblem)
-			}
-			return nil
-		},
+		RunE:    c.connected(func(ctx context.Context, args []string) error { return c.runPurge(ctx, f, args[0], confirmed) }),
 	}
-	s.addFlags(purge)
 	purge.Flags().StringVar(&confirmed, "confirm", "", "The argument again, instead of typing it. For scripts.")
-	return purge
+	return addFinderFlags(purge, f)
 }
 
-// warnSuccessors names the objects that were created again, and may wait for the data of their
-// predecessors.
-func (c *command) warnSuccessors(ctx context.Context, kube client.Reader, all []leftover) error {
-	owners := []string{}
-	for _, l := range all {
-		owners = append(owners, l.Owner)
+func (c *command) runPurge(ctx context.Context, f *retained.Finder, name, confirmed string) error {
+	f.Kube = c.kube
+	all, err := f.List(ctx)
+	all = slices.DeleteFunc(all, func(l retained.Item) bool { return l.Owner != name && l.Name != name })
+	if err != nil || len(all) == 0 {
+		return cmp.Or(err, fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", name))
 	}
-	slices.Sort(owners)
-	for _, owner := range slices.Compact(owners) {
-		namespace, name, _ := strings.Cut(owner, "/")
-		for _, k := range composites() {
-			o := &metav1.PartialObjectMetadata{}
-			o.SetGroupVersionKind(k.GroupVersionKind)
-			err := kube.Get(ctx, types.NamespacedName{Namespace: namespace, Name: name}, o)
-			if err == nil {
-				_, _ = fmt.Fprintf(c.Out, "\n%s %s exists again, and may need this data.\n", k.Kind, owner)
-			} else if !kerrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
-				return fmt.Errorf("cannot check whether %s exists again: %w", owner, err)
-			}
+	c.printRetained(all)
+	owners := map[string]bool{}
+	for _, l := range all {
+		if l.Remove == nil {
+			return fmt.Errorf("nothing was deleted: %s is not marked as retained, because its object disappeared while the server did not answer, "+
+				"or in another way. To delete it, see %s", l, reasons.Page("kubectl.md#delete-it"))
+		}
+		owners[l.Owner] = true
+	}
+	for _, owner := range slices.Sorted(maps.Keys(owners)) {
+		namespace, ownerName, _ := strings.Cut(owner, "/")
+		recreated, err := objects.CompositesNamed(ctx, c.kube, namespace, ownerName)
+		if err != nil {
+			return fmt.Errorf("cannot check whether %s exists again: %w", owner, err)
+		}
+		for _, o := range recreated {
+			c.printf("\n%s exists again, and may need this data.\n", o.Title())
 		}
 	}
-	return nil
+	if confirmed == "" {
+		c.printf("\nThis deletes the data above permanently. Type %s to confirm: ", name)
+		confirmed = c.readLine(ctx)
+	}
+	if confirmed != name {
+		return errors.New("not confirmed, nothing was deleted")
+	}
+	incomplete := f.Incomplete && owners[name] // Without a login, the owner can have left more behind.
+	for _, l := range all {
+		roleKept, err := l.Remove(ctx)
+		if err != nil {
+			return fmt.Errorf("cannot delete %s: %w", l, err)
+		}
+		incomplete = incomplete || roleKept
+		if !roleKept || l.Kind != retained.KindRole {
+			c.printf("Deleted %s.\n", l)
+		}
+	}
+	return problemIf(incomplete)
+}
+
+// readLine returns a line of the input. It is empty without input, and after Ctrl-C.
+func (c *command) readLine(ctx context.Context) string {
+	answer := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(c.In).ReadString('\n')
+		answer <- strings.TrimSpace(line)
+	}()
+	select {
+	case line := <-answer:
+		return line
+	case <-ctx.Done(): // This does not end the read.
+		return ""
+	}
 }

@@ -16,7 +16,8 @@ import (
 // leftKey returns a cluster in which only a key for an on-call server is retained, and the server
 // exists again.
 func leftKey() client.Client {
-	system := fixture{"v1", "Namespace", "kube-system", nil, []func(*unstructured.Unstructured){set("", "metadata", "namespace"), set("this-cluster", "metadata", "uid")}}
+	system := fixture{"v1", "Namespace", "kube-system", nil, []func(*unstructured.Unstructured){set("", "metadata", "namespace"),
+		set("this-cluster", "metadata", "uid")}}
 	key := fixture{"v1", "Secret", "terdut-retained-1a2b", nil, []func(*unstructured.Unstructured){
 		set("crossplane-system", "metadata", "namespace"), set("provider-terdut", "metadata", "labels", "app.kubernetes.io/managed-by"),
 		set("oncall", "metadata", "annotations", "terdut.ryuvia.com/owner-namespace"), set("terdut", "metadata", "annotations", "terdut.ryuvia.com/owner-name"),

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/openbao/openbao/api/v2"
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -23,14 +24,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/diagnosis"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 	"github.com/ryuvia/provider-terdut/package/install"
@@ -53,10 +54,9 @@ const (
 type setup struct {
 	*command
 
-	kube client.Client
 	// dryRun prints the changes and makes none.
 	dryRun                   bool
-	namespace                string
+	providerNamespace        string
 	postgresHost, openbaoURL string
 	postgresPort             int64
 	timeout                  time.Duration
@@ -64,6 +64,9 @@ type setup struct {
 	addresses map[string]any
 	// roleID of the provider's role in OpenBao.
 	roleID string
+	bao    *api.Client
+	// noKubernetesAuth is true if OpenBao lacks the auth method that External Secrets needs.
+	noKubernetesAuth bool
 }
 
 func (c *command) setup() *cobra.Command {
@@ -79,53 +82,39 @@ func (c *command) setup() *cobra.Command {
 			"  OpenBao     BAO_ADDR, BAO_TOKEN, BAO_CACERT, with a token that can write policies and auth methods",
 		Example: "  kubectl terdut setup --postgres-host=postgresql.databases.svc --openbao-address=https://openbao.openbao.svc:8200",
 		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			kube, _, err := c.connect()
-			if err != nil {
-				return err
-			}
-			s.kube = kube
-			return s.run(cmd.Context())
-		},
+		RunE:    c.connected(s.run),
 	}
 	cmd.Flags().StringVar(&s.postgresHost, "postgres-host", "", "Host of PostgreSQL for the cluster, which its certificate must have. Default: PGHOST.")
 	cmd.Flags().Int64Var(&s.postgresPort, "postgres-port", 0, "Port of PostgreSQL for the cluster. Default: PGPORT, or 5432 with --postgres-host or PGHOSTADDR.")
 	cmd.Flags().StringVar(&s.openbaoURL, "openbao-address", "", "URL of OpenBao for the cluster. Default: BAO_ADDR.")
-	cmd.Flags().StringVar(&s.namespace, "provider-namespace", "crossplane-system", "Namespace of the provider, which gets the Secrets.")
+	cmd.Flags().StringVar(&s.providerNamespace, "provider-namespace", defaultProviderNamespace, "Namespace of the provider, which gets the Secrets.")
 	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "Print what is missing and the manifests without Secrets, and change nothing.")
-	cmd.Flags().DurationVar(&s.timeout, "timeout", 5*time.Minute, "How long to wait until the packages are installed, and until the provider has connected to the servers.")
+	cmd.Flags().DurationVar(&s.timeout, "timeout", 5*time.Minute,
+		"How long to wait until the packages are installed, and until the provider has connected to the servers.")
 	return cmd
 }
 
-func (s *setup) run(ctx context.Context) error {
+func (s *setup) run(ctx context.Context, _ []string) error {
 	if os.Getenv("PGHOST") == "" || os.Getenv("BAO_ADDR") == "" || os.Getenv("BAO_TOKEN") == "" {
 		return errors.New("set PGHOST, PGUSER and PGPASSWORD for PostgreSQL, and BAO_ADDR and BAO_TOKEN for OpenBao")
 	}
-	if err := s.setAddresses(); err != nil {
+	for _, step := range []func(context.Context) error{
+		s.setAddresses, s.waitForPackages, s.checkAddresses, s.preparePostgreSQL, s.prepareEngine, s.prepareAuth, s.createConfigs,
+	} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	if s.dryRun {
+		return nil
+	}
+	if err := s.waitForConfigs(ctx); err != nil {
 		return err
 	}
-	if err := s.waitForPackages(ctx); err != nil {
-		return err
-	}
-	if err := s.checkAddresses(ctx); err != nil {
-		return err
-	}
-	if err := s.preparePostgreSQL(ctx); err != nil {
-		return err
-	}
-	if err := s.prepareOpenBao(ctx); err != nil {
-		return err
-	}
-	configs, err := s.configs(ctx)
-	if err != nil || s.dryRun {
-		return err
-	}
-	if err := s.waitForConfigs(ctx, configs); err != nil {
-		return err
-	}
-	if s.incomplete {
-		_, _ = fmt.Fprintln(s.Out, "\nThe provider uses both servers, but External Secrets cannot log in to OpenBao. Enable the auth method kubernetes, and run setup again.\n"+
-			"See "+reasons.Page("install.md#2-openbao-a-policy-and-a-login"))
+	if s.noKubernetesAuth {
+		_, _ = fmt.Fprintln(s.Out,
+			"\nThe provider uses both servers, but External Secrets cannot log in to OpenBao. Enable the auth method kubernetes, and run setup again.\n"+
+				"See "+reasons.Page("install.md#2-openbao-a-policy-and-a-login"))
 		return exit(exitProblem)
 	}
 	_, _ = fmt.Fprintln(s.Out, "\nThe provider uses both servers. Run kubectl terdut doctor to check the whole installation.")
@@ -134,7 +123,7 @@ func (s *setup) run(ctx context.Context) error {
 
 // setAddresses sets the addresses for the cluster that have no flag. They are those that this
 // machine uses, unless only this machine can use them.
-func (s *setup) setAddresses() error {
+func (s *setup) setAddresses(context.Context) error {
 	s.addresses = map[string]any{}
 	if s.postgresPort != 0 {
 		s.addresses["port"] = s.postgresPort
@@ -164,16 +153,18 @@ func (s *setup) setAddresses() error {
 	return nil
 }
 
-// do reports a change, and makes it unless this is a dry run.
-func (s *setup) do(what string, change func() error) error {
-	if s.dryRun {
-		_, _ = fmt.Fprintf(s.Out, "# missing: %s\n", what)
-		return nil
+// ensure creates something unless it exists. A dry run only reports it.
+func (s *setup) ensure(exists bool, what string, create func() error) error {
+	switch {
+	case exists:
+	case s.dryRun:
+		s.printf("# missing: %s\n", what)
+	default:
+		if err := create(); err != nil {
+			return fmt.Errorf("cannot create %s: %w", what, err)
+		}
+		s.printf("Created %s.\n", what)
 	}
-	if err := change(); err != nil {
-		return fmt.Errorf("cannot create %s: %w", what, err)
-	}
-	_, _ = fmt.Fprintf(s.Out, "Created %s.\n", what)
 	return nil
 }
 
@@ -191,6 +182,7 @@ func (s *setup) preparePostgreSQL(ctx context.Context) error {
 	if address := os.Getenv("PGHOSTADDR"); address != "" {
 		cfg.LookupFunc = func(context.Context, string) ([]string, error) { return []string{address}, nil }
 	}
+	cfg.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { _, _ = fmt.Fprintln(s.ErrOut, "PostgreSQL:", n.Message) }
 	conn, err := pgx.ConnectConfig(ctx, cfg)
 	if err != nil {
 		return errors.New("cannot log in to PostgreSQL: check PGHOST, PGPORT, PGUSER, PGPASSWORD, PGSSLMODE and PGSSLROOTCERT with psql")
@@ -207,161 +199,121 @@ func (s *setup) preparePostgreSQL(ctx context.Context) error {
 	switch {
 	case exists && password == "":
 		return fmt.Errorf("the role %q exists, but its password is not in Secret %s/%s. Another cluster may use it, so setup does not change it: "+
-			"create the Secret with the keys username and password, or drop the role", managementRole, s.namespace, secretPostgres)
-	case exists:
-		return nil
+			"create the Secret with the keys username and password, or drop the role", managementRole, s.providerNamespace, secretPostgres)
 	case password == "":
 		password = rand.Text()
-		if err := s.secret(ctx, secretPostgres, map[string]string{"username": managementRole, "password": password}); err != nil {
+		if err := s.createSecret(ctx, secretPostgres, map[string][]byte{"username": []byte(managementRole), "password": []byte(password)}); err != nil {
 			return err
 		}
 	}
-	return s.do(fmt.Sprintf("role %q in PostgreSQL", managementRole), func() error {
+	return s.ensure(exists, fmt.Sprintf("role %q in PostgreSQL", managementRole), func() error {
 		verifier, err := postgresql.Verifier(password)
 		if err != nil {
 			return err
 		}
-		// Each part begins with a comment. The role and its password are created together. Hosted
-		// servers can refuse the other grants, which the provider reports if it needs them.
-		// They are in one transaction, because setup does not change a role that exists.
-		parts := strings.Split(install.ManagementRole, "\n-- Part ")
-		statements := []string{parts[1] + "\nALTER ROLE " + managementRole + " PASSWORD '" + verifier + "';"}
-		statements = append(statements, parts[2:]...)
-		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-			for i, sql := range statements {
-				err := pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error {
-					_, err := savepoint.Exec(ctx, "-- Part "+sql)
-					return err
-				})
-				if err != nil && i == 0 {
-					return errors.New("the server refused CREATE ROLE: log in as a role that can create roles")
-				}
-				if err != nil {
-					_, _ = fmt.Fprintf(s.ErrOut, "The server refused part %d of package/install/postgresql-management-role.sql: %v\n", i+1, err)
-				}
-			}
-			return nil
-		})
+		// One query is one transaction, so the role never exists without its password.
+		if _, err := conn.Exec(ctx, install.ManagementRole+"\nALTER ROLE "+managementRole+" PASSWORD '"+verifier+"'"); err != nil {
+			return errors.New("the server refused CREATE ROLE: log in as a role that can create roles") // Its error could quote the verifier.
+		}
+		return nil
 	})
 }
 
-// prepareOpenBao creates the engine, the policies and the logins of the provider and of External
-// Secrets.
-func (s *setup) prepareOpenBao(ctx context.Context) error {
-	bao, err := api.NewClient(api.DefaultConfig()) // It reads the BAO_* variables.
-	if err != nil {
+// prepareEngine connects to OpenBao, and creates the KV engine.
+func (s *setup) prepareEngine(ctx context.Context) (err error) {
+	if s.bao, err = api.NewClient(api.DefaultConfig()); err != nil {
 		return fmt.Errorf("cannot use the BAO_* variables: %w", err)
 	}
-	mounts, err := bao.Sys().ListMountsWithContext(ctx)
+	mounts, err := s.bao.Sys().ListMountsWithContext(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list the engines of OpenBao: %w", err)
 	}
-	if mounts["kv/"] == nil {
-		if err := s.do("KV engine kv in OpenBao", func() error {
-			return bao.Sys().MountWithContext(ctx, "kv", &api.MountInput{Type: "kv", Options: map[string]string{"version": "2"}})
-		}); err != nil {
-			return err
-		}
-	} else if mounts["kv/"].Options["version"] != "2" {
+	if kv := mounts["kv/"]; kv != nil && kv.Options["version"] != "2" {
 		return errors.New("the engine kv in OpenBao is not a KV engine of version 2: configure the provider by hand, see " + reasons.Page("install.md"))
 	}
-	methods, err := bao.Sys().ListAuthWithContext(ctx)
+	return s.ensure(mounts["kv/"] != nil, "KV engine kv in OpenBao", func() error {
+		return s.bao.Sys().MountWithContext(ctx, "kv", &api.MountInput{Type: "kv", Options: map[string]string{"version": "2"}})
+	})
+}
+
+// prepareAuth creates the logins of the provider and of External Secrets in OpenBao.
+func (s *setup) prepareAuth(ctx context.Context) error {
+	methods, err := s.bao.Sys().ListAuthWithContext(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list the auth methods of OpenBao: %w", err)
 	}
-	if methods["approle/"] == nil {
-		if err := s.do("auth method approle in OpenBao", func() error {
-			return bao.Sys().EnableAuthWithOptionsWithContext(ctx, "approle", &api.EnableAuthOptions{Type: "approle"})
-		}); err != nil {
-			return err
+	if err := s.ensure(methods["approle/"] != nil, "auth method approle in OpenBao", func() error {
+		return s.bao.Sys().EnableAuthWithOptionsWithContext(ctx, "approle", &api.EnableAuthOptions{Type: "approle"})
+	}); err != nil {
+		return err
+	}
+	if err := s.ensureRole(ctx, "approle", providerPolicy, install.Policy, map[string]any{"role_id": providerPolicy}); err != nil {
+		return err
+	}
+	if err := s.ensureSecretID(ctx); err != nil {
+		return err
+	}
+	kubernetes := methods["kubernetes/"]
+	if s.noKubernetesAuth = kubernetes == nil; s.noKubernetesAuth {
+		if s.dryRun {
+			s.printf("# missing: auth method kubernetes in OpenBao, which setup does not enable\n")
 		}
+		return nil
 	}
-	if err := s.policy(ctx, bao, providerPolicy, install.Policy); err != nil {
+	return s.ensureRole(ctx, "kubernetes", namespacePolicy, strings.ReplaceAll(install.NamespacePolicy, "ACCESSOR", kubernetes.Accessor), map[string]any{
+		"bound_service_account_names": "default", "bound_service_account_namespaces": "*", "audience": "openbao",
+		"token_no_default_policy": true, "token_ttl": "10m",
+	})
+}
+
+// ensureRole creates a policy, and a role of an auth method with this policy and the same name.
+func (s *setup) ensureRole(ctx context.Context, method, name, policy string, role map[string]any) error {
+	path := "auth/" + method + "/role/" + name
+	policies, listErr := s.bao.Sys().ListPoliciesWithContext(ctx)
+	found, readErr := s.bao.Logical().ReadWithContext(ctx, path)
+	if err := cmp.Or(listErr, readErr); err != nil {
+		return fmt.Errorf("cannot read policy and role %q in OpenBao: %w", name, err)
+	}
+	if err := s.ensure(slices.Contains(policies, name), fmt.Sprintf("policy %q in OpenBao", name), func() error {
+		return s.bao.Sys().PutPolicyWithContext(ctx, name, policy)
+	}); err != nil {
 		return err
 	}
-	if err := s.write(ctx, bao, "auth/approle/role/"+providerPolicy, map[string]any{"token_policies": providerPolicy, "role_id": providerPolicy}); err != nil {
+	role["token_policies"] = name
+	return s.ensure(found != nil, path+" in OpenBao", func() error {
+		_, err := s.bao.Logical().WriteWithContext(ctx, path, role)
 		return err
-	}
+	})
+}
+
+// ensureSecretID reads the ID of the provider's role, and stores a secret ID for it in a Secret.
+func (s *setup) ensureSecretID(ctx context.Context) error {
+	const path = "auth/approle/role/" + providerPolicy
 	if s.roleID = providerPolicy; !s.dryRun {
-		// A role that exists can have another ID.
-		found, err := bao.Logical().ReadWithContext(ctx, "auth/approle/role/"+providerPolicy+"/role-id")
+		found, err := s.bao.Logical().ReadWithContext(ctx, path+"/role-id") // A role that exists can have another ID.
 		if err != nil || found == nil {
 			return errors.New("cannot read the ID of the provider's role in OpenBao")
 		}
 		s.roleID, _ = found.Data["role_id"].(string)
 	}
-	if id, err := s.secretValue(ctx, secretOpenBao, "secretId"); err != nil {
+	id, err := s.secretValue(ctx, secretOpenBao, "secretId")
+	if err != nil || id != "" {
 		return err
-	} else if id == "" {
-		if err := s.secretID(ctx, bao); err != nil {
-			return err
+	}
+	if !s.dryRun {
+		r, err := s.bao.Logical().WriteWithContext(ctx, path+"/secret-id", nil)
+		if err != nil || r == nil {
+			return errors.New("cannot create a secret ID of the provider's role in OpenBao")
 		}
+		id, _ = r.Data["secret_id"].(string)
 	}
-
-	kubernetes := methods["kubernetes/"]
-	if kubernetes == nil {
-		s.incomplete = true
-		if s.dryRun {
-			_, _ = fmt.Fprintln(s.Out, "# missing: auth method kubernetes in OpenBao, which setup does not enable")
-		}
-		return nil
-	}
-	if err := s.policy(ctx, bao, namespacePolicy, strings.ReplaceAll(install.NamespacePolicy, "ACCESSOR", kubernetes.Accessor)); err != nil {
-		return err
-	}
-	return s.write(ctx, bao, "auth/kubernetes/role/"+namespacePolicy, map[string]any{
-		"bound_service_account_names": "default", "bound_service_account_namespaces": "*", "audience": "openbao",
-		"token_policies": namespacePolicy, "token_no_default_policy": true, "token_ttl": "10m",
-	})
-}
-
-// policy creates a policy that does not exist.
-func (s *setup) policy(ctx context.Context, bao *api.Client, name, text string) error {
-	names, err := bao.Sys().ListPoliciesWithContext(ctx)
-	if err != nil {
-		return fmt.Errorf("cannot list the policies of OpenBao: %w", err)
-	}
-	if slices.Contains(names, name) {
-		return nil
-	}
-	return s.do(fmt.Sprintf("policy %q in OpenBao", name), func() error { return bao.Sys().PutPolicyWithContext(ctx, name, text) })
-}
-
-// write creates a role that does not exist.
-func (s *setup) write(ctx context.Context, bao *api.Client, path string, data map[string]any) error {
-	if s.dryRun {
-		return s.do(path+" in OpenBao, if it does not exist", nil)
-	}
-	found, err := bao.Logical().ReadWithContext(ctx, path)
-	if err != nil {
-		return fmt.Errorf("cannot read %s in OpenBao: %w", path, err)
-	}
-	if found != nil {
-		return nil
-	}
-	return s.do(path+" in OpenBao", func() error {
-		_, err := bao.Logical().WriteWithContext(ctx, path, data)
-		return err
-	})
-}
-
-// secretID stores a new secret ID of the provider's role.
-func (s *setup) secretID(ctx context.Context, bao *api.Client) error {
-	if s.dryRun {
-		return s.secret(ctx, secretOpenBao, nil)
-	}
-	r, err := bao.Logical().WriteWithContext(ctx, "auth/approle/role/"+providerPolicy+"/secret-id", nil)
-	if err != nil || r == nil {
-		return errors.New("cannot create a secret ID of the provider's role in OpenBao")
-	}
-	id, _ := r.Data["secret_id"].(string)
-	return s.secret(ctx, secretOpenBao, map[string]string{"secretId": id})
+	return s.createSecret(ctx, secretOpenBao, map[string][]byte{"secretId": []byte(id)})
 }
 
 // secretValue returns a value of a Secret, or "" if the Secret does not exist.
 func (s *setup) secretValue(ctx context.Context, name, key string) (string, error) {
 	found := &corev1.Secret{}
-	err := s.kube.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: name}, found)
+	err := s.kube.Get(ctx, client.ObjectKey{Namespace: s.providerNamespace, Name: name}, found)
 	if err != nil && !kerrors.IsNotFound(err) {
 		return "", fmt.Errorf("cannot read Secret %q: %w", name, err)
 	}
@@ -371,112 +323,81 @@ func (s *setup) secretValue(ctx context.Context, name, key string) (string, erro
 	return string(found.Data[key]), nil
 }
 
-// secret creates a Secret.
-func (s *setup) secret(ctx context.Context, name string, data map[string]string) error {
-	return s.do(fmt.Sprintf("Secret %s/%s", s.namespace, name), func() error {
-		return s.kube.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name}, Data: bytesOf(data)})
+func (s *setup) createSecret(ctx context.Context, name string, data map[string][]byte) error {
+	return s.ensure(false, fmt.Sprintf("Secret %s/%s", s.providerNamespace, name), func() error {
+		return s.kube.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.providerNamespace, Name: name}, Data: data})
 	})
 }
 
-func bytesOf(data map[string]string) map[string][]byte {
-	out := map[string][]byte{}
-	for k, v := range data {
-		out[k] = []byte(v)
-	}
-	return out
-}
-
-// ca creates a Secret with the CA certificates in the file that a variable names, and returns a
-// reference to it. It returns nil without such a file.
-func (s *setup) ca(ctx context.Context, variable, name string) (map[string]any, error) {
-	file := os.Getenv(variable)
-	if file == "" || file == "system" {
-		return nil, nil
-	}
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the file in %s: %w", variable, err)
-	}
-	err = s.kube.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: name}, &corev1.Secret{})
-	if kerrors.IsNotFound(err) {
-		err = s.secret(ctx, name, map[string]string{keyCA: string(b)})
-	}
-	return map[string]any{"namespace": s.namespace, "name": name, "key": keyCA}, err
-}
-
-// configs creates the ClusterProviderConfigs default.
-func (s *setup) configs(ctx context.Context) ([]*unstructured.Unstructured, error) {
-	postgresCA, err := s.ca(ctx, "PGSSLROOTCERT", secretPostgresCA)
-	if err != nil {
-		return nil, err
-	}
-	openbaoCA, err := s.ca(ctx, "BAO_CACERT", secretOpenBaoCA)
-	if err != nil {
-		return nil, err
-	}
+// createConfigs creates the ClusterProviderConfigs default.
+func (s *setup) createConfigs(ctx context.Context) error {
 	server := map[string]any{
 		"host": s.postgresHost, "port": s.postgresPort,
-		"credentials": map[string]any{"secretRef": map[string]any{"namespace": s.namespace, "name": secretPostgres}},
+		"credentials": map[string]any{"secretRef": map[string]any{"namespace": s.providerNamespace, "name": secretPostgres}},
 	}
 	if mode := os.Getenv("PGSSLMODE"); slices.Contains([]string{postgresql.SSLDisable, postgresql.SSLRequire, postgresql.SSLVerifyCA}, mode) {
 		server["sslMode"] = mode
 	}
-	records := map[string]any{
+	bao := map[string]any{
 		"address": s.openbaoURL, "mount": "kv",
 		"auth": map[string]any{"appRole": map[string]any{
-			"roleId": s.roleID, "secretRef": map[string]any{"namespace": s.namespace, "name": secretOpenBao, "key": "secretId"},
+			"roleId": s.roleID, "secretRef": map[string]any{"namespace": s.providerNamespace, "name": secretOpenBao, "key": "secretId"},
 		}},
 	}
-	if postgresCA != nil {
-		server["caBundleRef"] = postgresCA
+	if err := s.ensureCA(ctx, server, "PGSSLROOTCERT", secretPostgresCA); err != nil {
+		return err
 	}
-	if openbaoCA != nil {
-		records["caBundleRef"] = openbaoCA
+	if err := s.ensureCA(ctx, bao, "BAO_CACERT", secretOpenBaoCA); err != nil {
+		return err
 	}
-	var out []*unstructured.Unstructured
-	for _, c := range []struct {
-		apiVersion string
-		spec       map[string]any
-	}{{postgresqlv1alpha1.SchemeGroupVersion.String(), server}, {openbaov1alpha1.SchemeGroupVersion.String(), records}} {
-		u := &unstructured.Unstructured{Object: map[string]any{
-			"apiVersion": c.apiVersion, "kind": "ClusterProviderConfig", "metadata": map[string]any{"name": "default"}, "spec": c.spec,
-		}}
-		out = append(out, u)
-		err := s.kube.Get(ctx, client.ObjectKeyFromObject(u), u.DeepCopy())
-		if kerrors.IsNotFound(err) {
-			if s.dryRun {
-				b, err := yaml.Marshal(u.Object)
-				if err != nil {
-					return nil, err
-				}
-				_, _ = fmt.Fprintf(s.Out, "---\n%s", b)
-				continue
-			}
-			err = s.do("ClusterProviderConfig default of "+u.GroupVersionKind().Group, func() error { return s.kube.Create(ctx, u) })
-		}
-		if err != nil {
-			return nil, err
-		}
+	return errors.Join(s.ensureConfig(ctx, objects.PostgreSQLConfig, server), s.ensureConfig(ctx, objects.OpenBaoConfig, bao))
+}
+
+// ensureCA stores the CA file that a variable names in a Secret, and refers to it in the spec of a
+// provider config.
+func (s *setup) ensureCA(ctx context.Context, spec map[string]any, variable, name string) error {
+	file := os.Getenv(variable)
+	if file == "" || file == "system" {
+		return nil
 	}
-	return out, nil
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return fmt.Errorf("cannot read the file in %s: %w", variable, err)
+	}
+	spec["caBundleRef"] = map[string]any{"namespace": s.providerNamespace, "name": name, "key": keyCA}
+	if err := s.kube.Get(ctx, client.ObjectKey{Namespace: s.providerNamespace, Name: name}, &corev1.Secret{}); !kerrors.IsNotFound(err) {
+		return err
+	}
+	return s.createSecret(ctx, name, map[string][]byte{keyCA: b})
+}
+
+func (s *setup) ensureConfig(ctx context.Context, gvk schema.GroupVersionKind, spec map[string]any) error {
+	if _, err := objects.Get(ctx, s.kube, gvk, "", "default"); !kerrors.IsNotFound(err) {
+		return err
+	}
+	u := newManifest(gvk, "default", spec)
+	if s.dryRun {
+		return s.printManifest(u)
+	}
+	return s.ensure(false, "ClusterProviderConfig default of "+gvk.Group, func() error { return s.kube.Create(ctx, u) })
 }
 
 // checkAddresses returns an error if a ClusterProviderConfig has another address than the flags. Then
 // setup must not create a login on that server.
 func (s *setup) checkAddresses(ctx context.Context) error {
-	for _, gv := range []schema.GroupVersion{postgresqlv1alpha1.SchemeGroupVersion, openbaov1alpha1.SchemeGroupVersion} {
-		o, err := read(ctx, s.kube, gv.WithKind("ClusterProviderConfig"), types.NamespacedName{Name: "default"})
+	for _, gvk := range []schema.GroupVersionKind{objects.PostgreSQLConfig, objects.OpenBaoConfig} {
+		o, err := objects.Get(ctx, s.kube, gvk, "", "default")
 		if kerrors.IsNotFound(err) {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("cannot read the ClusterProviderConfig default of %s: %w", gv.Group, err)
+			return err
 		}
 		spec, _, _ := unstructured.NestedMap(o.Object, "spec")
 		for field, want := range s.addresses {
 			if have, ok := spec[field]; ok && have != want {
 				return fmt.Errorf("the ClusterProviderConfig default of %s has the %s %v, and setup does not change it. "+
-					"If it is wrong, change it with kubectl edit", gv.Group, field, have)
+					"If it is wrong, change it with kubectl edit", gvk.Group, field, have)
 			}
 		}
 	}
@@ -490,15 +411,15 @@ func (s *setup) waitForPackages(ctx context.Context) error {
 	waits := false
 	err := s.poll(ctx, func() (bool, error) {
 		for _, missing = range []schema.GroupVersionKind{
-			postgresqlv1alpha1.SchemeGroupVersion.WithKind("ClusterProviderConfig"), openbaov1alpha1.SchemeGroupVersion.WithKind("ClusterProviderConfig"),
+			objects.PostgreSQLConfig, objects.OpenBaoConfig,
 			postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind, v1alpha1.TenantGroupVersionKind,
 		} {
-			if served, err := serves(ctx, s.kube, missing); err != nil {
+			if served, err := objects.Serves(ctx, s.kube, missing); err != nil {
 				return false, err
 			} else if served {
 				continue
 			}
-			packages, err := productPackages(ctx, s.kube)
+			packages, err := objects.Packages(ctx, s.kube)
 			if err == nil && len(packages) == 0 || meta.IsNoMatchError(err) {
 				err = fmt.Errorf("the cluster does not know the kind %s: install the packages first, see %s", missing.Kind, reasons.Page("install.md#4-the-packages"))
 			}
@@ -517,23 +438,18 @@ func (s *setup) waitForPackages(ctx context.Context) error {
 }
 
 // waitForConfigs waits until the provider has connected to both servers.
-func (s *setup) waitForConfigs(ctx context.Context, configs []*unstructured.Unstructured) error {
-	var broken *object
-	err := s.poll(ctx, func() (bool, error) {
-		broken = nil
-		for _, u := range configs {
-			o, err := read(ctx, s.kube, u.GroupVersionKind(), client.ObjectKeyFromObject(u))
-			if err != nil {
-				return false, fmt.Errorf("cannot read the ClusterProviderConfig again: %w", err)
-			}
-			if !o.isReady() {
-				broken = o
+func (s *setup) waitForConfigs(ctx context.Context) error {
+	var config *objects.Object
+	err := s.poll(ctx, func() (_ bool, err error) {
+		for _, gvk := range []schema.GroupVersionKind{objects.PostgreSQLConfig, objects.OpenBaoConfig} {
+			if config, err = objects.Get(ctx, s.kube, gvk, "", "default"); err != nil || !config.IsReady() {
+				return false, err
 			}
 		}
-		return broken == nil, nil
+		return true, nil
 	})
-	if wait.Interrupted(err) && ctx.Err() == nil {
-		_, _ = fmt.Fprintf(s.Out, "\n%s", s.explanation(ctx, s.kube, broken).text(s.Now()))
+	if wait.Interrupted(err) && ctx.Err() == nil && config != nil {
+		s.printf("\n%s", diagnosis.Explain(ctx, s.kube, config, s.Now()))
 		return exit(exitProblem)
 	}
 	return err

@@ -22,14 +22,15 @@ func TestSetupRefused(t *testing.T) {
 			return &meta.NoKindMatchError{GroupKind: l.GetObjectKind().GroupVersionKind().GroupKind()}
 		},
 	})
-	installing := interceptor.NewClient(clusterOf([]fixture{packageFixture("Provider", "provider-terdut", "v0.1.0", "False Unknown")}).(client.WithWatch), interceptor.Funcs{
-		List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
-			if gvk := l.GetObjectKind().GroupVersionKind(); gvk.Kind == "TenantList" {
-				return &meta.NoKindMatchError{GroupKind: gvk.GroupKind()}
-			}
-			return c.List(ctx, l, opts...)
-		},
-	})
+	installing := interceptor.NewClient(clusterOf([]fixture{packageFixture("Provider", "provider-terdut", "v0.1.0", "False Unknown")}).(client.WithWatch),
+		interceptor.Funcs{
+			List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
+				if gvk := l.GetObjectKind().GroupVersionKind(); gvk.Kind == "TenantList" {
+					return &meta.NoKindMatchError{GroupKind: gvk.GroupKind()}
+				}
+				return c.List(ctx, l, opts...)
+			},
+		})
 	otherAddress := config(baoGroup, "True Probed")
 	otherAddress.mods = append(otherAddress.mods, set("https://other.example.org", "spec", "address"))
 	ownRole := fake.NewClientBuilder().WithObjects(&corev1.Secret{
@@ -53,7 +54,8 @@ func TestSetupRefused(t *testing.T) {
 			t.Setenv("BAO_ADDR", "http://127.0.0.1:1")
 			t.Setenv("BAO_TOKEN", "none")
 			t.Setenv("BAO_MAX_RETRIES", "0")
-			if code, out, errs := run(t, tc.kube, "", "setup", "--openbao-address=https://openbao.example.org", "--timeout=0s"); code != exitError || strings.Contains(out, "Created") || !strings.Contains(errs, tc.want) {
+			if code, out, errs := run(t, tc.kube, "", "setup", "--openbao-address=https://openbao.example.org", "--timeout=0s"); code != exitError ||
+				strings.Contains(out, "Created") || !strings.Contains(errs, tc.want) {
 				t.Errorf("got exit code %d and %q, want %q", code, out+errs, tc.want)
 			}
 		})

@@ -15,6 +15,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
@@ -31,35 +32,14 @@ type Target struct {
 	Containers            []string
 	IncludeInitContainers bool
 
-	Consumption contract.Consumption
+	Consumption string
 
 	// DataKeys are the keys that exist in the Secret. Nil means unknown. Only Uses needs them.
 	DataKeys []string
 }
 
-// A Finding is a mistake in a template.
-type Finding struct {
-	// Path in the pod spec, such as containers[api].env[DB_PASSWORD].
-	Path   string          `json:"path"`
-	Reason contract.Reason `json:"reason"`
-}
-
-// A Result is the outcome of Check.
-type Result struct {
-	// Configured reports whether there are no findings.
-	Configured bool `json:"configured"`
-
-	// Reason is contract.ReasonRulesSatisfied or the most important reason of the findings.
-	Reason contract.Reason `json:"reason"`
-
-	// Containers that were checked, sorted.
-	Containers []string `json:"containers"`
-
-	// Findings are sorted and limited to contract.MaxFindings. FindingCount is the total number.
-	Findings     []Finding `json:"findings"`
-	FindingCount int       `json:"findingCount"`
-	Truncated    bool      `json:"truncated"`
-}
+// A Finding is a mistake in a template, with a path such as containers[api].env[DB_PASSWORD].
+type Finding = v1alpha1.WorkloadFinding
 
 // reasonsByImportance has the reasons of findings, with the most important first.
 var reasonsByImportance = []contract.Reason{
@@ -80,11 +60,11 @@ var reasonsByImportance = []contract.Reason{
 //   - ConsumptionAny needs one of both for each required key.
 //
 // A variable with the name of a key and another source is always a conflict. References to required
-// keys must not be optional.
-func Check(template *corev1.PodTemplateSpec, target Target) Result {
+// keys must not be optional. The status has all findings, sorted, and the most important reason.
+func Check(template *corev1.PodTemplateSpec, target Target) v1alpha1.WorkloadStatus {
 	containers, findings := selectContainers(&template.Spec, target)
 	if len(containers) > contract.MaxContainers {
-		findings = append(findings, Finding{"containers", contract.ReasonEvaluationBudgetExceeded})
+		findings = append(findings, Finding{Path: "containers", Reason: contract.ReasonEvaluationBudgetExceeded})
 		containers = nil
 	}
 	names := []string{}
@@ -97,25 +77,22 @@ func Check(template *corev1.PodTemplateSpec, target Target) Result {
 	return result(names, findings)
 }
 
-func result(containers []string, findings []Finding) Result {
+func result(containers []string, findings []Finding) v1alpha1.WorkloadStatus {
 	findings = append([]Finding{}, findings...)
 	slices.SortFunc(findings, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Reason.String(), b.Reason.String()))
+		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Reason, b.Reason))
 	})
 	findings = slices.Compact(findings)
 
-	r := Result{
+	r := v1alpha1.WorkloadStatus{
 		Configured: len(findings) == 0, Reason: contract.ReasonRulesSatisfied,
-		Containers: containers, Findings: findings, FindingCount: len(findings),
+		Containers: containers, Findings: findings, FindingCount: int32(len(findings)),
 	}
 	for _, reason := range reasonsByImportance {
 		if slices.ContainsFunc(findings, func(f Finding) bool { return f.Reason == reason }) {
 			r.Reason = reason
 			break
 		}
-	}
-	if len(findings) > contract.MaxFindings {
-		r.Findings, r.Truncated = slices.Clip(findings[:contract.MaxFindings]), true
 	}
 	return r
 }
@@ -142,7 +119,7 @@ func selectContainers(pod *corev1.PodSpec, target Target) ([]*container, []Findi
 	}
 	if len(target.Containers) == 0 {
 		if len(candidates) == 0 {
-			return nil, []Finding{{"containers", contract.ReasonContainerNotFound}}
+			return nil, []Finding{{Path: "containers", Reason: contract.ReasonContainerNotFound}}
 		}
 		return candidates, nil
 	}
@@ -155,7 +132,7 @@ func selectContainers(pod *corev1.PodSpec, target Target) ([]*container, []Findi
 		}
 		at := slices.IndexFunc(candidates, func(c *container) bool { return c.Name == name })
 		if at < 0 {
-			findings = append(findings, Finding{element("containers", i, name), contract.ReasonContainerNotFound})
+			findings = append(findings, Finding{Path: element("containers", i, name), Reason: contract.ReasonContainerNotFound})
 			continue
 		}
 		chosen = append(chosen, candidates[at])

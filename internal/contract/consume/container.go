@@ -1,6 +1,7 @@
 package consume
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -21,11 +22,7 @@ const (
 
 // check adds findings if the container does not consume the Secret.
 func (c *container) check(target Target) {
-	mode := target.Consumption
-	if mode == "" {
-		mode = contract.ConsumptionAny
-	}
-
+	mode := cmp.Or(target.Consumption, contract.ConsumptionAny)
 	var envFrom []contract.Rule // Rules for keys that only an envFrom can set.
 	for _, r := range target.Rules {
 		variable := r.Variable()

@@ -9,38 +9,22 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
-// A Form is how a pod uses a Secret.
-type Form string
-
-// Forms.
+// Forms in which a pod uses a Secret.
 const (
-	FormEnv             Form = "Env"
-	FormEnvFrom         Form = "EnvFrom"
-	FormVolume          Form = "Volume"
-	FormProjected       Form = "Projected"
-	FormSubPath         Form = "SubPath"
-	FormImagePullSecret Form = "ImagePullSecret"
+	FormEnv             = "Env"
+	FormEnvFrom         = "EnvFrom"
+	FormVolume          = "Volume"
+	FormProjected       = "Projected"
+	FormSubPath         = "SubPath"
+	FormImagePullSecret = "ImagePullSecret"
 )
 
 // A Use is one reference of a pod to a Secret.
-type Use struct {
-	// Path in the pod spec.
-	Path string `json:"path"`
-	Form Form   `json:"form"`
-
-	// NeedsRestart reports whether a running pod keeps the old data when the Secret changes.
-	NeedsRestart bool `json:"needsRestart"`
-
-	// Reasons why the reference can be a mistake, sorted and never nil:
-	//   - OptionalReferenceNotAllowed: the pod starts without a required key.
-	//   - KeyNotProjected: the items of a volume do not have a required key.
-	//   - KeyNotPortable: Kubernetes can drop the variable of a required key silently.
-	//   - KeyNotFound: the key does not exist in the Secret.
-	Reasons []contract.Reason `json:"reasons"`
-}
+type Use = v1alpha1.WorkloadUse
 
 // Uses returns all references of a pod to the Secret, sorted by path. It uses Secret, Rules and
 // DataKeys of the target.
@@ -76,9 +60,8 @@ type uses struct {
 	list   []Use
 }
 
-func (u *uses) add(path string, form Form, needsRestart bool, reasons ...contract.Reason) {
-	reasons = append([]contract.Reason{}, reasons...)
-	slices.SortFunc(reasons, func(a, b contract.Reason) int { return cmp.Compare(a.String(), b.String()) })
+func (u *uses) add(path string, form string, needsRestart bool, reasons ...contract.Reason) {
+	slices.Sort(reasons)
 	u.list = append(u.list, Use{Path: path, Form: form, NeedsRestart: needsRestart, Reasons: slices.Compact(reasons)})
 }
 
@@ -182,7 +165,7 @@ func (u *uses) absent(key string) bool {
 // A source is a reference of a volume to the Secret.
 type source struct {
 	path     string
-	form     Form
+	form     string
 	items    []corev1.KeyToPath
 	optional *bool
 }

@@ -18,7 +18,8 @@ func TestAllSecretUses(t *testing.T) {
 		return items
 	}
 	volume := func(name string, optional *bool, keys ...string) corev1.Volume {
-		return corev1.Volume{Name: "v", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: name, Optional: optional, Items: item(keys...)}}}
+		return corev1.Volume{Name: "v", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: name, Optional: optional,
+			Items: item(keys...)}}}
 	}
 	projected := func(name string, optional *bool, keys ...string) corev1.Volume {
 		return corev1.Volume{Name: "v", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{
@@ -44,8 +45,8 @@ func TestAllSecretUses(t *testing.T) {
 	}
 	password := fromSecret("PW", secret, "password")
 
-	use := func(path string, form Form, restart bool, reasons ...contract.Reason) Use {
-		return Use{path, form, restart, append([]contract.Reason{}, reasons...)}
+	use := func(path string, form string, restart bool, reasons ...contract.Reason) Use {
+		return Use{Path: path, Form: form, NeedsRestart: restart, Reasons: reasons}
 	}
 	asVolume := use("volumes[v].secret", FormVolume, false)
 	none := []Use{}
@@ -53,39 +54,86 @@ func TestAllSecretUses(t *testing.T) {
 		pod  corev1.PodSpec
 		want []Use
 	}{
-		"variable":                              {pod: env(password), want: []Use{use("containers[api].env[PW]", FormEnv, true)}},
-		"optional variable":                     {pod: env(optionally(fromSecret("PW", secret, "password"))), want: []Use{use("containers[api].env[PW]", FormEnv, true, contract.ReasonOptionalReferenceNotAllowed)}},
-		"optional variable for an optional key": {pod: env(optionally(fromSecret("PORT", secret, "port"))), want: []Use{use("containers[api].env[PORT]", FormEnv, true)}},
-		"variable with a missing key":           {pod: env(fromSecret("PW", secret, "passwort")), want: []Use{use("containers[api].env[PW]", FormEnv, true, contract.ReasonKeyNotFound)}},
-		"variable from another Secret":          {pod: env(fromSecret("PW", secret+"-old", "password")), want: none},
-		"inline value":                          {pod: env(corev1.EnvVar{Name: "password", Value: "hunter2"}), want: none},
-		"envFrom":                               {pod: from(allOf(secret, "X_", nil)), want: []Use{use("containers[api].envFrom[0]", FormEnvFrom, true)}},
-		"optional envFrom":                      {pod: from(allOf(secret, "", ptr(true))), want: []Use{use("containers[api].envFrom[0]", FormEnvFrom, true, contract.ReasonOptionalReferenceNotAllowed)}},
-		"envFrom with an invalid prefix":        {pod: from(allOf(secret, "x-", nil)), want: []Use{use("containers[api].envFrom[0]", FormEnvFrom, true, contract.ReasonKeyNotPortable)}},
-		"envFrom of another Secret":             {pod: from(allOf("shop", "", nil)), want: none},
-		"volume":                                {pod: files(volume(secret, nil)), want: []Use{asVolume}},
-		"optional volume":                       {pod: files(volume(secret, ptr(true))), want: []Use{use("volumes[v].secret", FormVolume, false, contract.ReasonOptionalReferenceNotAllowed)}},
-		"volume of another Secret":              {pod: files(volume("shop", nil)), want: none},
-		"items with the required key":           {pod: files(volume(secret, nil, "password")), want: []Use{asVolume}},
-		"items without the required key":        {pod: files(volume(secret, nil, "port")), want: []Use{use("volumes[v].secret", FormVolume, false, contract.ReasonKeyNotProjected)}},
-		"items with a missing key":              {pod: files(volume(secret, nil, "password", "user")), want: []Use{use("volumes[v].secret", FormVolume, false, contract.ReasonKeyNotFound)}},
-		"projected volume":                      {pod: files(projected(secret, nil)), want: []Use{use("volumes[v].projected.sources[1]", FormProjected, false)}},
-		"optional projected volume without the required key": {pod: files(projected(secret, ptr(true), "port")), want: []Use{use("volumes[v].projected.sources[1]", FormProjected, false, contract.ReasonKeyNotProjected, contract.ReasonOptionalReferenceNotAllowed)}},
-		"projected volume of another Secret":                 {pod: files(projected("shop", nil)), want: none},
-		"subPath":                                            {pod: files(volume(secret, nil), corev1.VolumeMount{Name: "v", SubPath: "password"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), asVolume}},
-		"subPath of a missing key":                           {pod: files(volume(secret, nil), corev1.VolumeMount{Name: "v", SubPath: "passwort"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true, contract.ReasonKeyNotFound), asVolume}},
-		"subPath of an item":                                 {pod: files(volume(secret, nil, "password"), corev1.VolumeMount{Name: "v", SubPath: "files/password"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), asVolume}},
-		"subPath of a directory":                             {pod: files(volume(secret, nil, "password"), corev1.VolumeMount{Name: "v", SubPath: "files/"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), asVolume}},
-		"subPath of a renamed key":                           {pod: files(volume(secret, nil, "password"), corev1.VolumeMount{Name: "v", SubPath: "password"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true, contract.ReasonKeyNotFound), asVolume}},
-		"subPathExpr":                                        {pod: files(volume(secret, nil), corev1.VolumeMount{Name: "v", SubPathExpr: "$(X)"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), asVolume}},
-		"subPath of another volume":                          {pod: files(volume("shop", nil), corev1.VolumeMount{Name: "v", SubPath: "password"}), want: none},
-		"subPath of another source":                          {pod: files(projected(secret, nil), corev1.VolumeMount{Name: "v", SubPath: "x"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), use("volumes[v].projected.sources[1]", FormProjected, false)}},
-		"image pull secret":                                  {pod: pull(secret), want: []Use{use("imagePullSecrets[0]", FormImagePullSecret, false)}},
-		"other image pull secret":                            {pod: pull("shop"), want: none},
-		"init container":                                     {pod: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "i", Env: []corev1.EnvVar{password}}}}, want: []Use{use("initContainers[i].env[PW]", FormEnv, true)}},
-		"init container without a reference":                 {pod: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "i"}}}, want: none},
-		"ephemeral container":                                {pod: corev1.PodSpec{EphemeralContainers: []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "e", EnvFrom: []corev1.EnvFromSource{allOf(secret, "", nil)}}}}}, want: []Use{use("ephemeralContainers[e].envFrom[0]", FormEnvFrom, true)}},
-		"ephemeral container without a reference":            {pod: corev1.PodSpec{EphemeralContainers: []corev1.EphemeralContainer{{}}}, want: none},
+		"variable": {pod: env(password), want: []Use{use("containers[api].env[PW]", FormEnv, true)}},
+		"optional variable": {
+			pod:  env(optionally(fromSecret("PW", secret, "password"))),
+			want: []Use{use("containers[api].env[PW]", FormEnv, true, contract.ReasonOptionalReferenceNotAllowed)},
+		},
+		"optional variable for an optional key": {
+			pod: env(optionally(fromSecret("PORT", secret, "port"))), want: []Use{use("containers[api].env[PORT]", FormEnv, true)},
+		},
+		"variable with a missing key": {
+			pod: env(fromSecret("PW", secret, "passwort")), want: []Use{use("containers[api].env[PW]", FormEnv, true, contract.ReasonKeyNotFound)},
+		},
+		"variable from another Secret": {pod: env(fromSecret("PW", secret+"-old", "password")), want: none},
+		"inline value":                 {pod: env(corev1.EnvVar{Name: "password", Value: "hunter2"}), want: none},
+		"envFrom":                      {pod: from(allOf(secret, "X_", nil)), want: []Use{use("containers[api].envFrom[0]", FormEnvFrom, true)}},
+		"optional envFrom": {
+			pod: from(allOf(secret, "", ptr(true))), want: []Use{use("containers[api].envFrom[0]", FormEnvFrom, true, contract.ReasonOptionalReferenceNotAllowed)},
+		},
+		"envFrom with an invalid prefix": {
+			pod: from(allOf(secret, "x-", nil)), want: []Use{use("containers[api].envFrom[0]", FormEnvFrom, true, contract.ReasonKeyNotPortable)},
+		},
+		"envFrom of another Secret": {pod: from(allOf("shop", "", nil)), want: none},
+		"volume":                    {pod: files(volume(secret, nil)), want: []Use{asVolume}},
+		"optional volume": {
+			pod: files(volume(secret, ptr(true))), want: []Use{use("volumes[v].secret", FormVolume, false, contract.ReasonOptionalReferenceNotAllowed)},
+		},
+		"volume of another Secret":    {pod: files(volume("shop", nil)), want: none},
+		"items with the required key": {pod: files(volume(secret, nil, "password")), want: []Use{asVolume}},
+		"items without the required key": {
+			pod: files(volume(secret, nil, "port")), want: []Use{use("volumes[v].secret", FormVolume, false, contract.ReasonKeyNotProjected)},
+		},
+		"items with a missing key": {
+			pod: files(volume(secret, nil, "password", "user")), want: []Use{use("volumes[v].secret", FormVolume, false, contract.ReasonKeyNotFound)},
+		},
+		"projected volume": {pod: files(projected(secret, nil)), want: []Use{use("volumes[v].projected.sources[1]", FormProjected, false)}},
+		"optional projected volume without the required key": {
+			pod: files(projected(secret, ptr(true), "port")), want: []Use{use("volumes[v].projected.sources[1]", FormProjected, false, contract.ReasonKeyNotProjected,
+				contract.ReasonOptionalReferenceNotAllowed)},
+		},
+		"projected volume of another Secret": {pod: files(projected("shop", nil)), want: none},
+		"subPath": {
+			pod: files(volume(secret, nil), corev1.VolumeMount{Name: "v", SubPath: "password"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true),
+				asVolume},
+		},
+		"subPath of a missing key": {
+			pod:  files(volume(secret, nil), corev1.VolumeMount{Name: "v", SubPath: "passwort"}),
+			want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true, contract.ReasonKeyNotFound), asVolume},
+		},
+		"subPath of an item": {
+			pod:  files(volume(secret, nil, "password"), corev1.VolumeMount{Name: "v", SubPath: "files/password"}),
+			want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), asVolume},
+		},
+		"subPath of a directory": {
+			pod:  files(volume(secret, nil, "password"), corev1.VolumeMount{Name: "v", SubPath: "files/"}),
+			want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true), asVolume},
+		},
+		"subPath of a renamed key": {
+			pod:  files(volume(secret, nil, "password"), corev1.VolumeMount{Name: "v", SubPath: "password"}),
+			want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true, contract.ReasonKeyNotFound), asVolume},
+		},
+		"subPathExpr": {
+			pod: files(volume(secret, nil), corev1.VolumeMount{Name: "v", SubPathExpr: "$(X)"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true),
+				asVolume},
+		},
+		"subPath of another volume": {pod: files(volume("shop", nil), corev1.VolumeMount{Name: "v", SubPath: "password"}), want: none},
+		"subPath of another source": {
+			pod: files(projected(secret, nil), corev1.VolumeMount{Name: "v", SubPath: "x"}), want: []Use{use("containers[api].volumeMounts[1]", FormSubPath, true),
+				use("volumes[v].projected.sources[1]", FormProjected, false)},
+		},
+		"image pull secret":       {pod: pull(secret), want: []Use{use("imagePullSecrets[0]", FormImagePullSecret, false)}},
+		"other image pull secret": {pod: pull("shop"), want: none},
+		"init container": {
+			pod:  corev1.PodSpec{InitContainers: []corev1.Container{{Name: "i", Env: []corev1.EnvVar{password}}}},
+			want: []Use{use("initContainers[i].env[PW]", FormEnv, true)},
+		},
+		"init container without a reference": {pod: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "i"}}}, want: none},
+		"ephemeral container": {
+			pod: corev1.PodSpec{EphemeralContainers: []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "e",
+				EnvFrom: []corev1.EnvFromSource{allOf(secret, "", nil)}}}}}, want: []Use{use("ephemeralContainers[e].envFrom[0]", FormEnvFrom, true)},
+		},
+		"ephemeral container without a reference": {pod: corev1.PodSpec{EphemeralContainers: []corev1.EphemeralContainer{{}}}, want: none},
 	}
 	rules := []contract.Rule{{Name: "password"}, {Name: "port", Required: ptr(false)}}
 	for name, tc := range cases {
@@ -111,7 +159,7 @@ func TestAllSecretUses(t *testing.T) {
 			EnvFrom: []corev1.EnvFromSource{allOf(secret, "", nil)},
 		})}
 		got := Check(&template, Target{Secret: secret, Rules: rules})
-		if diff := cmp.Diff([]Finding{{"containers[api].env[password]", contract.ReasonEnvConflict}}, got.Findings); diff != "" {
+		if diff := cmp.Diff([]Finding{{Path: "containers[api].env[password]", Reason: contract.ReasonEnvConflict}}, got.Findings); diff != "" {
 			t.Errorf("Check(...): -want, +got:\n%s", diff)
 		}
 	})

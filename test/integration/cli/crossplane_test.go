@@ -27,7 +27,7 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/tenant/function"
 )
 
-// access gives a user the right to read what preview needs, and nothing else.
+// access gives a user the permission to read what preview needs, and nothing else.
 const access = `
 apiVersion: v1
 kind: Namespace
@@ -219,7 +219,8 @@ func (x *tenant) applyResources(t *testing.T, rsp *fnv1.RunFunctionResponse) str
 		u.SetOwnerReferences([]metav1.OwnerReference{{
 			APIVersion: x.xr.GetAPIVersion(), Kind: x.xr.GetKind(), Name: x.name, UID: x.xr.GetUID(), Controller: ptr.To(true), BlockOwnerDeletion: ptr.To(true),
 		}})
-		must(t, x.kube.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("apiextensions.crossplane.io/composed/"+x.name), client.ForceOwnership))
+		must(t, x.kube.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("apiextensions.crossplane.io/composed/"+x.name),
+			client.ForceOwnership))
 		if u.Object["status"] == nil && x.statuses[resource] != nil {
 			u.Object["status"] = x.statuses[resource]
 			must(t, x.kube.Status().Update(ctx, u))
@@ -241,7 +242,8 @@ func (x *tenant) applyStatus(t *testing.T, rsp *fnv1.RunFunctionResponse) string
 	status.SetGroupVersionKind(x.xr.GroupVersionKind())
 	status.SetNamespace(x.xr.GetNamespace())
 	status.SetName(x.name)
-	must(t, x.kube.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(status), client.FieldOwner("apiextensions.crossplane.io/composite"), client.ForceOwnership))
+	must(t, x.kube.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(status), client.FieldOwner("apiextensions.crossplane.io/composite"),
+		client.ForceOwnership))
 	must(t, x.kube.Get(ctx, client.ObjectKeyFromObject(x.xr), x.xr))
 	conditions := []any{}
 	add := func(conditionType, status, reason, message string) {
@@ -249,7 +251,8 @@ func (x *tenant) applyStatus(t *testing.T, rsp *fnv1.RunFunctionResponse) string
 			"type": conditionType, "status": status, "reason": reason, "message": message, "lastTransitionTime": "2026-01-02T03:04:05Z",
 		})
 	}
-	names := map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False", fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown"}
+	names := map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False",
+		fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown"}
 	for _, c := range rsp.GetConditions() {
 		add(c.GetType(), names[c.GetStatus()], c.GetReason(), c.GetMessage())
 	}

@@ -32,29 +32,93 @@ var problems = []struct {
 	err                   error
 	reason, message, want string
 }{
-	{name: "lost database", part: "database", condition: "DatabaseReady", err: &postgresql.DataLostError{Database: "shop_orders"}, want: "PGDatabase DataLost Failing: follow the runbook"},
-	{name: "replaced database", part: "database", condition: "DatabaseReady", err: &postgresql.IdentityChangedError{Kind: "database", Name: "shop_orders"}, want: "PGDatabase IdentityChanged Unknown: accept it"},
-	{name: "restored cluster", part: "database", condition: "PreflightPassed", err: &postgresql.RestoredCopyError{Active: true}, want: "PGDatabase RestoredCopy Unknown: decide which cluster continues"},
-	{name: "no free connection", part: "database", condition: "RoleReady", err: &postgresql.Error{Op: postgresql.OpConnect, Code: "53300", Message: "sorry, too many clients already"}, want: "PGDatabase TooManyConnections Unknown: raise the limit"},
-	{name: "standby", part: "database", condition: "RoleReady", err: &postgresql.Error{Op: postgresql.OpCreateRole, Code: "25006", Message: "cannot execute CREATE ROLE in a read-only transaction"}, want: "PGDatabase ReadOnly Unknown: address of the primary"},
-	{name: "missing privilege", creating: true, part: "database", condition: "DatabaseReady", err: &postgresql.Error{Op: postgresql.OpCreateDatabase, Code: "42501", Message: "permission denied to create database", Privilege: "CREATEDB"}, want: "PGDatabase InsufficientPrivilege Failing: grant the privilege"},
-	{name: "rejected login", part: "database", condition: "LoginVerified", err: &postgresql.Error{Op: postgresql.OpLogin, Code: "28P01", Message: "password authentication failed"}, want: "PGDatabase LoginRejected Failing: follow the message"},
-	{name: "retained database", creating: true, part: "database", condition: "PreflightPassed", err: &postgresql.ConflictError{Kind: "database", Name: "shop_orders", Decision: deleted}, want: "PGDatabase Conflict Failing: kubectl terdut adopt -n shop tenant/"},
-	{name: "namespace that is not allowed", creating: true, part: "database", condition: "PreflightPassed", reason: "RefNotPermitted", message: "ClusterProviderConfig does not allow new databases", want: "PGDatabase RefNotPermitted Failing: allowedNamespaces"},
-	{name: "limit", creating: true, part: "database", condition: "PreflightPassed", reason: "LimitExceeded", message: "connectionLimit 500 is higher than 100", want: "PGDatabase LimitExceeded Failing: lower connectionLimit"},
-	{name: "missing extension", creating: true, part: "database", condition: "PreflightPassed", reason: "ExtensionUnavailable", message: "the server does not have extension postgis", want: "PGDatabase ExtensionUnavailable Failing: install the files"},
+	{
+		name: "lost database", part: "database", condition: "DatabaseReady", err: &postgresql.DataLostError{Database: "shop_orders"},
+		want: "PGDatabase DataLost Failing: follow the runbook",
+	},
+	{
+		name: "replaced database", part: "database", condition: "DatabaseReady", err: &postgresql.IdentityChangedError{Kind: "database", Name: "shop_orders"},
+		want: "PGDatabase IdentityChanged Unknown: accept it",
+	},
+	{
+		name: "restored cluster", part: "database", condition: "PreflightPassed", err: &postgresql.RestoredCopyError{Active: true},
+		want: "PGDatabase RestoredCopy Unknown: decide which cluster continues",
+	},
+	{
+		name: "no free connection", part: "database", condition: "RoleReady", err: &postgresql.Error{Op: postgresql.OpConnect, Code: "53300",
+			Message: "sorry, too many clients already"}, want: "PGDatabase TooManyConnections Unknown: raise the limit",
+	},
+	{
+		name: "standby", part: "database", condition: "RoleReady", err: &postgresql.Error{Op: postgresql.OpCreateRole, Code: "25006",
+			Message: "cannot execute CREATE ROLE in a read-only transaction"}, want: "PGDatabase ReadOnly Unknown: address of the primary",
+	},
+	{
+		name: "missing privilege", creating: true, part: "database", condition: "DatabaseReady", err: &postgresql.Error{Op: postgresql.OpCreateDatabase,
+			Code: "42501", Message: "permission denied to create database", Privilege: "CREATEDB"},
+		want: "PGDatabase InsufficientPrivilege Failing: grant the privilege",
+	},
+	{
+		name: "rejected login", part: "database", condition: "LoginVerified", err: &postgresql.Error{Op: postgresql.OpLogin, Code: "28P01",
+			Message: "password authentication failed"}, want: "PGDatabase LoginRejected Failing: follow the message",
+	},
+	{
+		name: "retained database", creating: true, part: "database", condition: "PreflightPassed", err: &postgresql.ConflictError{Kind: "database",
+			Name: "shop_orders", Decision: deleted}, want: "PGDatabase Conflict Failing: kubectl terdut adopt -n shop tenant/",
+	},
+	{
+		name: "namespace that is not allowed", creating: true, part: "database", condition: "PreflightPassed", reason: "RefNotPermitted",
+		message: "ClusterProviderConfig does not allow new databases", want: "PGDatabase RefNotPermitted Failing: allowedNamespaces",
+	},
+	{
+		name: "limit", creating: true, part: "database", condition: "PreflightPassed", reason: "LimitExceeded", message: "connectionLimit 500 is higher than 100",
+		want: "PGDatabase LimitExceeded Failing: lower connectionLimit",
+	},
+	{
+		name: "missing extension", creating: true, part: "database", condition: "PreflightPassed", reason: "ExtensionUnavailable",
+		message: "the server does not have extension postgis", want: "PGDatabase ExtensionUnavailable Failing: install the files",
+	},
 
-	{name: "sealed OpenBao", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonSealed, Operation: "read data"}, want: "BaoSecret Sealed None: bao operator unseal"},
-	{name: "missing capability", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonPermissionDenied, Operation: "write data", Capability: "update", APIPath: "kv/data/x"}, want: "BaoSecret PermissionDenied None: correct the credentials or the policy"},
-	{name: "OpenBao does not answer", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonUnreachable, Operation: "read data"}, want: "BaoSecret Unreachable None: fix the cause in the message"},
-	{name: "missing engine", creating: true, part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonMountNotFound, Operation: "read metadata"}, want: "BaoSecret MountNotFound Failing: enable it"},
-	{name: "lost password", part: "credential", condition: "RecordReady", reason: "DataLost", message: "record disappeared", want: "BaoSecret DataLost None: follow the runbook"},
-	{name: "retained record", creating: true, part: "credential", condition: "RecordReady", reason: "Conflict", message: "record belongs to shop/orders", want: "BaoSecret Conflict Failing: kubectl terdut adopt -n shop tenant/"},
+	{
+		name: "sealed OpenBao", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonSealed, Operation: "read data"},
+		want: "BaoSecret Sealed None: bao operator unseal",
+	},
+	{
+		name: "missing capability", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonPermissionDenied,
+			Operation: "write data", Capability: "update", APIPath: "kv/data/x"}, want: "BaoSecret PermissionDenied None: correct the credentials or the policy",
+	},
+	{
+		name: "OpenBao does not answer", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonUnreachable,
+			Operation: "read data"}, want: "BaoSecret Unreachable None: fix the cause in the message",
+	},
+	{
+		name: "missing engine", creating: true, part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonMountNotFound,
+			Operation: "read metadata"}, want: "BaoSecret MountNotFound Failing: enable it",
+	},
+	{
+		name: "lost password", part: "credential", condition: "RecordReady", reason: "DataLost", message: "record disappeared",
+		want: "BaoSecret DataLost None: follow the runbook",
+	},
+	{
+		name: "retained record", creating: true, part: "credential", condition: "RecordReady", reason: "Conflict", message: "record belongs to shop/orders",
+		want: "BaoSecret Conflict Failing: kubectl terdut adopt -n shop tenant/",
+	},
 
-	{name: "External Secrets cannot read", creating: true, part: "external-secret", reason: "SecretSyncedError", message: "could not get secret data from provider", want: "Tenant SyncFailed Failing: kubectl -n shop describe externalsecret"},
-	{name: "Secret of another owner", creating: true, part: "external-secret", reason: "SecretSyncedError", message: "failed to take ownership of target secret", want: "Tenant Conflict Failing: another secretName"},
-	{name: "immutable Secret", part: "external-secret", reason: "SecretSyncedError", message: "could not update secret, target is immutable", want: "Tenant SecretImmutable None: kubectl -n shop delete secret"},
-	{name: "store cannot log in", creating: true, part: "namespace-store", reason: "InvalidProviderConfig", message: "unable to log in to auth method", want: "Tenant StoreNotReady Failing: kubectl -n shop describe secretstore"},
+	{
+		name: "External Secrets cannot read", creating: true, part: "external-secret", reason: "SecretSyncedError",
+		message: "could not get secret data from provider", want: "Tenant SyncFailed Failing: kubectl -n shop describe externalsecret",
+	},
+	{
+		name: "Secret of another owner", creating: true, part: "external-secret", reason: "SecretSyncedError", message: "failed to take ownership of target secret",
+		want: "Tenant Conflict Failing: another secretName",
+	},
+	{
+		name: "immutable Secret", part: "external-secret", reason: "SecretSyncedError", message: "could not update secret, target is immutable",
+		want: "Tenant SecretImmutable None: kubectl -n shop delete secret",
+	},
+	{
+		name: "store cannot log in", creating: true, part: "namespace-store", reason: "InvalidProviderConfig", message: "unable to log in to auth method",
+		want: "Tenant StoreNotReady Failing: kubectl -n shop describe secretstore",
+	},
 }
 
 // testExplain verifies the cause, the impact and the next step for the most likely problems.

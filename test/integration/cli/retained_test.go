@@ -125,7 +125,8 @@ func TestRetained(t *testing.T) {
 	i.Close()
 
 	kube := cluster(t, strings.NewReplacer("HOST", pg.Host, "PORT", strconv.Itoa(pg.Port), "ADDRESS", bao.Address).Replace(objects))
-	if code, out, errs := run(t, kube, "", "retained"); code != 1 || !strings.Contains(out, "terdut-retained-1a2b") || !strings.Contains(errs, "PGUSER") || !strings.Contains(errs, "BAO_TOKEN") {
+	if code, out, errs := run(t, kube, "", "retained"); code != 1 || !strings.Contains(out, "terdut-retained-1a2b") || !strings.Contains(errs, "PGUSER") ||
+		!strings.Contains(errs, "BAO_TOKEN") {
 		t.Errorf("retained without logins: exit code %d:\n%s%s", code, out, errs)
 	}
 	t.Setenv("PGUSER", pg.Superuser)
@@ -135,12 +136,12 @@ func TestRetained(t *testing.T) {
 	const (
 		other  = "Database shop_other shop/other\n"
 		login  = "Role shop_orders_reader shop/orders\n"
-		record = "Record kv/tenants/shop/other shop/other\n"
+		record = "KVSecret kv/tenants/shop/other shop/other\n"
 		key    = "Key terdut-retained-1a2b oncall/terdut\n"
 
-		lostDatabase, lostRecord = "Database shop_lost shop/lost\n", "Record kv/tenants/shop/lost shop/lost\n"
+		lostDatabase, lostRecord = "Database shop_lost shop/lost\n", "KVSecret kv/tenants/shop/lost shop/lost\n"
 
-		all = lostDatabase + "Database shop_orders shop/orders\n" + other + login + lostRecord + "Record kv/tenants/shop/orders shop/orders\n" + record + key
+		all = lostDatabase + "Database shop_orders shop/orders\n" + other + login + lostRecord + "KVSecret kv/tenants/shop/orders shop/orders\n" + record + key
 	)
 	list := func(what, want string) {
 		t.Helper()
@@ -183,7 +184,8 @@ func TestRetained(t *testing.T) {
 	}
 	defer c.Close(ctx)
 	n := 0
-	if err := c.QueryRow(ctx, "SELECT (SELECT count(*) FROM pg_database WHERE datname LIKE 'shop_%') + (SELECT count(*) FROM pg_roles WHERE rolname LIKE 'shop_%')").Scan(&n); err != nil || n != 4 {
+	if err := c.QueryRow(ctx,
+		"SELECT (SELECT count(*) FROM pg_database WHERE datname LIKE 'shop_%') + (SELECT count(*) FROM pg_roles WHERE rolname LIKE 'shop_%')").Scan(&n); err != nil || n != 4 {
 		t.Errorf("%d databases and roles remain, want those of the Tenants live and lost: %v", n, err)
 	}
 }
@@ -202,7 +204,8 @@ func testTakenBack(t *testing.T, kube client.Client, cfg postgresql.Config) {
 		Owner: postgresql.Owner{ControlPlane: "this-cluster", UID: "uid-other", Namespace: "shop", Name: "other", Holder: "new-holder"},
 	}
 	// purge looks for the Tenant between the list and the confirmation.
-	kube = interceptor.NewClient(kube.(client.WithWatch), interceptor.Funcs{Get: func(ctx context.Context, k client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
+	kube = interceptor.NewClient(kube.(client.WithWatch), interceptor.Funcs{Get: func(ctx context.Context, k client.WithWatch, key client.ObjectKey,
+		o client.Object, opts ...client.GetOption) error {
 		if o.GetObjectKind().GroupVersionKind().Kind == "Tenant" {
 			if _, err := i.Reserve(ctx, c); err != nil {
 				t.Error(err)
@@ -230,7 +233,8 @@ func testCopy(t *testing.T, kube client.Client) {
 	if err := errors.Join(err, unstructured.SetNestedSlice(config.Object, conditions, "status", "conditions"), kube.Update(t.Context(), config)); err != nil {
 		t.Fatal(err)
 	}
-	if code, out, errs := run(t, kube, "", "retained"); code != 1 || !strings.Contains(out, "shop/other") || strings.Contains(out, "shop/lost") || !strings.Contains(errs, "restored copy") {
+	if code, out, errs := run(t, kube, "", "retained"); code != 1 || !strings.Contains(out, "shop/other") || strings.Contains(out, "shop/lost") ||
+		!strings.Contains(errs, "restored copy") {
 		t.Errorf("retained in a restored copy: exit code %d:\n%s%s", code, out, errs)
 	}
 }

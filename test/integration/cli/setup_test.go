@@ -78,7 +78,8 @@ func TestSetup(t *testing.T) {
 	if p, err := i.Probe(ctx); err != nil || len(p.Missing) > 0 || p.Superuser {
 		t.Errorf("the provider's login to PostgreSQL: %+v, %v", p, err)
 	}
-	records, err := openbao.New(openbao.Config{Address: bao.Address, Auth: openbao.Auth{AppRole: &openbao.AppRole{RoleID: "provider-terdut", SecretID: string(approle["secretId"])}}})
+	records, err := openbao.New(openbao.Config{Address: bao.Address,
+		Auth: openbao.Auth{AppRole: &openbao.AppRole{RoleID: "provider-terdut", SecretID: string(approle["secretId"])}}})
 	if err != nil {
 		t.Fatal(err)
 	}

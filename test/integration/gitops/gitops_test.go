@@ -21,39 +21,137 @@ import (
 var objects = map[string]struct {
 	kind, object, argo, flux string
 }{
-	"TenantNew":         {"Tenant", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
-	"TenantPlanned":     {"Tenant", `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Planned, conditions: [{type: Ready, status: "False"}]}}`, "Progressing", "inProgress"},
-	"TenantReady":       {"Tenant", `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Ready, conditions: [{type: Ready, status: "True"}]}}`, "Healthy", "current"},
-	"TenantStale":       {"Tenant", `{metadata: {generation: 2}, status: {observedGeneration: 1, phase: Ready, conditions: [{type: Ready, status: "True"}]}}`, "Progressing", "inProgress"},
-	"TenantConflict":    {"Tenant", `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Conflict, conditions: [{type: Ready, status: "False"}, {type: DatabaseReady, status: "False", message: taken}]}}`, "Degraded", "failed"},
-	"ServerNew":         {"TerdutServer", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
-	"ServerStarting":    {"TerdutServer", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: ServerReady, status: "False", reason: Waiting}, {type: Ready, status: "False", reason: Creating}]}}`, "Progressing", "inProgress"},
-	"ServerNoTenant":    {"TerdutServer", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: DatabaseReady, status: "False", reason: NotFound}, {type: Ready, status: "False", reason: Creating}]}}`, "Progressing", "inProgress"},
-	"ServerReady":       {"TerdutServer", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: DatabaseCredentialCurrent, status: "False", reason: NotFound}, {type: Ready, status: "True", reason: Available}]}}`, "Healthy", "current"},
-	"ServerStale":       {"TerdutServer", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}]}}`, "Progressing", "inProgress"},
-	"ServerConflict":    {"TerdutServer", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: ServerReady, status: "False", reason: Conflict, message: taken}, {type: Ready, status: "False", reason: Creating}]}}`, "Degraded", "failed"},
-	"ServerUnknownUser": {"TerdutServer", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "False", reason: Creating}, {type: TeamsReady, status: "False", reason: UnknownUser}]}}`, "Degraded", "failed"},
-	"TeamNew":           {"TerdutTeam", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
-	"TeamNotPermitted":  {"TerdutTeam", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: TeamReady, status: "False", reason: RefNotPermitted}, {type: Ready, status: "False", reason: Creating}]}}`, "Progressing", "inProgress"},
-	"TeamReady":         {"TerdutTeam", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: TeamReady, status: "True", reason: Available}, {type: Ready, status: "True", reason: Available}]}}`, "Healthy", "current"},
-	"TeamStale":         {"TerdutTeam", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}]}}`, "Progressing", "inProgress"},
-	"TeamConflict":      {"TerdutTeam", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: TeamReady, status: "False", reason: Conflict, message: taken}, {type: Ready, status: "False", reason: Creating}]}}`, "Degraded", "failed"},
-	"ContractNew":       {"SecretContract", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
-	"ContractNotYet":    {"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: Unknown, reason: NotChecked}]}}`, "Progressing", "inProgress"},
-	"ContractSatisfied": {"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "True", reason: RulesSatisfied}]}}`, "Healthy", "current"},
-	"ContractStale":     {"SecretContract", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "True", reason: RulesSatisfied}]}}`, "Progressing", "inProgress"},
-	"ContractViolated":  {"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "False", reason: TooShort}]}}`, "Degraded", "failed"},
-	"ConfigNew":         {"ClusterProviderConfig", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
-	"ConfigHealthy":     {"ClusterProviderConfig", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Healthy, status: "True", reason: Probed}]}}`, "Healthy", "current"},
-	"ConfigStale":       {"ClusterProviderConfig", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Healthy, status: "True", reason: Probed}]}}`, "Progressing", "inProgress"},
-	"ConfigUnreachable": {"ClusterProviderConfig", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Healthy, status: "False", reason: InstanceUnreachable}]}}`, "Degraded", "failed"},
-	"DatabaseNew":       {"PGDatabase", `{metadata: {generation: 1}, status: {}}`, "Progressing", ""},
-	"DatabaseWaiting":   {"PGDatabase", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Synced, status: "True"}, {type: Ready, status: "False", reason: CredentialNotReady}]}}`, "Progressing", ""},
-	"DatabaseReady":     {"PGDatabase", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}, {type: Synced, status: "True"}]}}`, "Healthy", ""},
-	"DatabaseStale":     {"PGDatabase", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}]}}`, "Progressing", ""},
-	"DatabaseNotSynced": {"PGDatabase", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}, {type: Synced, status: "False", reason: ReconcileError}]}}`, "Degraded", ""},
-	"DatabaseLost":      {"PGDatabase", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "False", reason: DataLost}, {type: Synced, status: "True"}]}}`, "Degraded", ""},
-	"ContractDenied":    {"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: Unknown, reason: SecretAccessDenied}]}}`, "Progressing", "inProgress"},
+	"TenantNew": {"Tenant", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
+	"TenantPlanned": {
+		"Tenant", `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Planned, conditions: [{type: Ready, status: "False"}]}}`, "Progressing",
+		"inProgress",
+	},
+	"TenantReady": {
+		"Tenant", `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Ready, conditions: [{type: Ready, status: "True"}]}}`, "Healthy", "current",
+	},
+	"TenantStale": {
+		"Tenant", `{metadata: {generation: 2}, status: {observedGeneration: 1, phase: Ready, conditions: [{type: Ready, status: "True"}]}}`, "Progressing",
+		"inProgress",
+	},
+	"TenantConflict": {
+		"Tenant", `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Conflict, conditions: [{type: Ready, status: "False"}, {type: ` +
+			`DatabaseReady, status: "False", message: taken}]}}`, "Degraded", "failed",
+	},
+	"ServerNew": {"TerdutServer", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
+	"ServerStarting": {
+		"TerdutServer",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: ServerReady, status: "False", reason: Waiting}, {type: Ready, ` +
+			`status: "False", reason: Creating}]}}`, "Progressing", "inProgress",
+	},
+	"ServerNoTenant": {
+		"TerdutServer",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: DatabaseReady, status: "False", reason: NotFound}, {type: ` +
+			`Ready, status: "False", reason: Creating}]}}`, "Progressing", "inProgress",
+	},
+	"ServerReady": {
+		"TerdutServer",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: DatabaseCredentialCurrent, status: "False", reason: ` +
+			`NotFound}, {type: Ready, status: "True", reason: Available}]}}`, "Healthy", "current",
+	},
+	"ServerStale": {
+		"TerdutServer", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}]}}`,
+		"Progressing", "inProgress",
+	},
+	"ServerConflict": {
+		"TerdutServer",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: ServerReady, status: "False", reason: Conflict, message: ` +
+			`taken}, {type: Ready, status: "False", reason: Creating}]}}`, "Degraded", "failed",
+	},
+	"ServerUnknownUser": {
+		"TerdutServer",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "False", reason: Creating}, {type: TeamsReady, ` +
+			`status: "False", reason: UnknownUser}]}}`, "Degraded", "failed",
+	},
+	"TeamNew": {"TerdutTeam", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
+	"TeamNotPermitted": {
+		"TerdutTeam",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: TeamReady, status: "False", reason: RefNotPermitted}, {type: ` +
+			`Ready, status: "False", reason: Creating}]}}`, "Progressing", "inProgress",
+	},
+	"TeamReady": {
+		"TerdutTeam",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: TeamReady, status: "True", reason: Available}, {type: Ready, ` +
+			`status: "True", reason: Available}]}}`, "Healthy", "current",
+	},
+	"TeamStale": {
+		"TerdutTeam", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}]}}`, "Progressing",
+		"inProgress",
+	},
+	"TeamConflict": {
+		"TerdutTeam",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: TeamReady, status: "False", reason: Conflict, message: ` +
+			`taken}, {type: Ready, status: "False", reason: Creating}]}}`, "Degraded", "failed",
+	},
+	"ContractNew": {"SecretContract", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
+	"ContractNotYet": {
+		"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: Unknown, reason: NotChecked}]}}`,
+		"Progressing", "inProgress",
+	},
+	"ContractWaiting": {
+		"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "False", reason: Waiting}]}}`,
+		"Progressing", "inProgress",
+	},
+	"ContractSatisfied": {
+		"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "True", reason: RulesSatisfied}]}}`,
+		"Healthy", "current",
+	},
+	"ContractStale": {
+		"SecretContract", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "True", reason: RulesSatisfied}]}}`,
+		"Progressing", "inProgress",
+	},
+	"ContractViolated": {
+		"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "False", reason: TooShort}]}}`,
+		"Degraded", "failed",
+	},
+	"ConfigNew": {"ClusterProviderConfig", `{metadata: {generation: 1}, status: {}}`, "Progressing", "inProgress"},
+	"ConfigHealthy": {
+		"ClusterProviderConfig", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Healthy, status: "True", reason: Probed}]}}`,
+		"Healthy", "current",
+	},
+	"ConfigStale": {
+		"ClusterProviderConfig", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Healthy, status: "True", reason: Probed}]}}`,
+		"Progressing", "inProgress",
+	},
+	"ConfigUnreachable": {
+		"ClusterProviderConfig",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Healthy, status: "False", reason: InstanceUnreachable}]}}`, "Degraded",
+		"failed",
+	},
+	"DatabaseNew": {"PGDatabase", `{metadata: {generation: 1}, status: {}}`, "Progressing", ""},
+	"DatabaseWaiting": {
+		"PGDatabase",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Synced, status: "True"}, {type: Ready, status: "False", ` +
+			`reason: CredentialNotReady}]}}`, "Progressing", "",
+	},
+	"DatabaseReady": {
+		"PGDatabase",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}, {type: Synced, ` +
+			`status: "True"}]}}`, "Healthy", "",
+	},
+	"DatabaseStale": {
+		"PGDatabase", `{metadata: {generation: 2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}]}}`, "Progressing",
+		"",
+	},
+	"DatabaseNotSynced": {
+		"PGDatabase",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True", reason: Available}, {type: Synced, ` +
+			`status: "False", reason: ReconcileError}]}}`, "Degraded", "",
+	},
+	"DatabaseLost": {
+		"PGDatabase",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "False", reason: DataLost}, {type: Synced, ` +
+			`status: "True"}]}}`, "Degraded", "",
+	},
+	"ContractDenied": {
+		"SecretContract",
+		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: Unknown, reason: SecretAccessDenied}]}}`, "Progressing",
+		"inProgress",
+	},
 }
 
 func load(t *testing.T, name string, into any) {
@@ -152,7 +250,8 @@ func TestKinds(t *testing.T) {
 		if kind == "ProviderConfigUsage" {
 			continue // Argo CD ignores it, and it is never in Git.
 		}
-		const ready = `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Ready, conditions: [{type: Ready, status: "True", reason: Available}, {type: Satisfied, status: "True", reason: RulesSatisfied}, {type: Healthy, status: "True", reason: Probed}]}}`
+		const ready = `{metadata: {generation: 1}, status: {observedGeneration: 1, phase: Ready, conditions: [{type: Ready, status: "True", reason: ` +
+			`Available}, {type: Satisfied, status: "True", reason: RulesSatisfied}, {type: Healthy, status: "True", reason: Probed}]}}`
 		if got := argoCD(t, group, kind, ready); got != "Healthy" {
 			t.Errorf("%s of %s: Argo CD reports %s for a ready object", kind, group, got)
 		}

@@ -23,7 +23,6 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/secretcontract/internal/provision"
 	"github.com/ryuvia/provider-terdut/internal/contract"
-	"github.com/ryuvia/provider-terdut/internal/contract/declared"
 )
 
 // ResourceCheck is the composition resource name of the SecretCheck.
@@ -34,7 +33,7 @@ var fields = []string{"secretRef", "requiredKeys", "externalSecretRef", "workloa
 
 // undelivered are the reasons for a missing Secret that was not delivered.
 var undelivered = []string{
-	contract.ReasonSecretNotFound.String(), contract.ReasonExternalSecretNotFound.String(), contract.ReasonExternalSecretNotReady.String(),
+	string(contract.ReasonSecretNotFound), string(contract.ReasonExternalSecretNotFound), string(contract.ReasonExternalSecretNotReady),
 }
 
 // conditions that are copied from the check, in this order.
@@ -194,7 +193,7 @@ func upToDate(c *check, manifest *structpb.Struct) (bool, error) {
 		return false, fmt.Errorf("cannot compare SecretCheck %q: %w", c.Metadata.Name, err)
 	}
 	want, have := desired.Spec.ForProvider, c.Spec.ForProvider
-	want.ContractParameters, have.ContractParameters = declared.Sorted(want.ContractParameters), declared.Sorted(have.ContractParameters)
+	want.ContractParameters, have.ContractParameters = contract.Sorted(want.ContractParameters), contract.Sorted(have.ContractParameters)
 	return equality.Semantic.DeepEqual(want, have), nil
 }
 

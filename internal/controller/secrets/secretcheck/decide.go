@@ -28,8 +28,8 @@ func outcome(r contract.Reason) condition {
 	return condition{corev1.ConditionFalse, r}
 }
 
-// A verdict is the outcome of one evaluation. It contains no values of the Secret.
-type verdict struct {
+// A decision is the outcome of one evaluation. It contains no values of the Secret.
+type decision struct {
 	// satisfied combines all conditions that the policy requires.
 	satisfied  condition
 	conditions map[xpv2.ConditionType]condition
@@ -44,14 +44,14 @@ type verdict struct {
 	injections []dueInjection
 	// contract is the UID that a workload must approve for restarts and injection.
 	contract string
-	// next is the next time at which the verdict can change by itself. Zero means never.
+	// next is the next time at which the decision can change by itself. Zero means never.
 	next time.Time
 }
 
-// undecided returns a verdict for a Secret that was not read. Conditions for unused features are
+// undecided returns a decision for a Secret that was not read. Conditions for unused features are
 // True.
-func undecided(spec contract.Spec, satisfied condition, reason contract.Reason) verdict {
-	v := verdict{satisfied: satisfied, conditions: map[xpv2.ConditionType]condition{
+func undecided(spec contract.Spec, satisfied condition, reason contract.Reason) decision {
+	v := decision{satisfied: satisfied, conditions: map[xpv2.ConditionType]condition{
 		v1alpha1.TypeSecretExists: unknown(reason),
 		v1alpha1.TypeKeysValid:    unknown(reason),
 	}}
@@ -69,7 +69,7 @@ func undecided(spec contract.Spec, satisfied condition, reason contract.Reason) 
 	return v
 }
 
-func decide(spec contract.Spec, f facts, now time.Time) verdict {
+func decide(spec contract.Spec, f facts, now time.Time) decision {
 	if !f.check.SpecValid {
 		v := undecided(spec, outcome(specReason(f.check)), contract.ReasonInvalidSpec)
 		v.result = f.check
@@ -116,7 +116,7 @@ func decide(spec contract.Spec, f facts, now time.Time) verdict {
 }
 
 // combined combines the conditions that a policy requires.
-func (v *verdict) combined(p contract.Policy) condition {
+func (v *decision) combined(p v1alpha1.Policy) condition {
 	required := []condition{v.conditions[v1alpha1.TypeSecretExists], v.conditions[v1alpha1.TypeKeysValid]}
 	if p.RequireExternalSecretReady {
 		required = append(required, v.conditions[v1alpha1.TypeExternalSecretReady])
@@ -140,8 +140,8 @@ func combine(conditions []condition) condition {
 	return outcome(contract.ReasonNone)
 }
 
-// changesAt adds a time at which the verdict can change by itself.
-func (v *verdict) changesAt(t time.Time) {
+// changesAt adds a time at which the decision can change by itself.
+func (v *decision) changesAt(t time.Time) {
 	if !t.IsZero() && (v.next.IsZero() || t.Before(v.next)) {
 		v.next = t
 	}

@@ -21,7 +21,6 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
-	"github.com/ryuvia/provider-terdut/internal/contract/declared"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
@@ -64,10 +63,10 @@ type facts struct {
 // A workload is a workload of the contract, with its pod template or the error from reading it.
 type workload struct {
 	contract.Workload
+	podController
 
-	object   client.Object
-	template *corev1.PodTemplateSpec
-	err      error
+	object client.Object
+	err    error
 
 	// pods are read only for restarts.
 	pods    []corev1.Pod
@@ -123,7 +122,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec co
 		if u, ok := w.object.(*unstructured.Unstructured); ok && w.err == nil {
 			w.object, w.err = deploymentOf(u)
 		}
-		w.template = templateOf(w.object)
+		w.podController = podControllerOf(w.object)
 		if w.err != nil && !denied(w.err) && !notServed(w.err) {
 			log.Error(w.err, "cannot get workload", "kind", ref.Kind, "name", ref.Name)
 		}
@@ -158,22 +157,6 @@ var workloadObjects = map[string]func() client.Object{
 	"Job":         func() client.Object { return &batchv1.Job{} },
 	"CronJob":     func() client.Object { return &batchv1.CronJob{} },
 	"Rollout":     newArgoRollout,
-}
-
-func templateOf(o client.Object) *corev1.PodTemplateSpec {
-	switch w := o.(type) {
-	case *appsv1.Deployment:
-		return &w.Spec.Template
-	case *appsv1.StatefulSet:
-		return &w.Spec.Template
-	case *appsv1.DaemonSet:
-		return &w.Spec.Template
-	case *batchv1.Job:
-		return &w.Spec.Template
-	case *batchv1.CronJob:
-		return &w.Spec.JobTemplate.Spec.Template
-	}
-	return nil
 }
 
 // reference returns the contract that a SecretCheck belongs to, or the SecretCheck itself if it has
@@ -225,7 +208,7 @@ func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractPar
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(composite.Object, &c); err != nil {
 		return false // The owner is not a SecretContract.
 	}
-	want, got := declared.Sorted(c.Spec), declared.Sorted(check)
+	want, got := contract.Sorted(c.Spec), contract.Sorted(check)
 	return want.SecretRef == got.SecretRef && equality.Semantic.DeepEqual(want.RequiredKeys, got.RequiredKeys) &&
 		equality.Semantic.DeepEqual(want.WorkloadRefs, got.WorkloadRefs) && equality.Semantic.DeepEqual(want.Rotation, got.Rotation) &&
 		equality.Semantic.DeepEqual(want.Injection, got.Injection)
@@ -237,7 +220,7 @@ func covers(g v1alpha1.SecretAccessGrantSpec, ref v1alpha1.ContractReference, s 
 		return false
 	}
 	for _, t := range contract.RuleTypes(s.Rules) {
-		if !slices.Contains(g.RuleTypes, t.String()) {
+		if !slices.Contains(g.RuleTypes, t) {
 			return false
 		}
 	}

@@ -35,7 +35,9 @@ func TestGrants(t *testing.T) {
 		"no grant":                      {check(), nil, "False AccessNotApproved"},
 		"grant for an earlier contract": {check(func(c *v1alpha1.SecretCheck) { c.UID = "other" }), grant(), "False AccessNotApproved"},
 		"grant for another Secret":      {check(), grant(func(g *v1alpha1.SecretAccessGrant) { g.Spec.SecretName = "billing-db" }), "False AccessNotApproved"},
-		"rule type not granted":         {check(func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].Pattern = "^S" }), grant(), "False AccessNotApproved"},
+		"rule type not granted": {
+			check(func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].Pattern = "^S" }), grant(), "False AccessNotApproved",
+		},
 		"workload not granted": {check(func(c *v1alpha1.SecretCheck) {
 			c.Spec.ForProvider.WorkloadRefs = []v1alpha1.WorkloadReference{{APIVersion: "apps/v1", Kind: "Deployment", Name: "api"}}
 		}), grant(), "False AccessNotApproved"},
@@ -110,7 +112,8 @@ func TestGrants(t *testing.T) {
 	t.Run("forged owner reference", func(t *testing.T) {
 		mg := check(func(c *v1alpha1.SecretCheck) {
 			c.UID = "other"
-			c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "secrets.terdut.ryuvia.com/v1alpha1", Kind: "SecretCheck", Name: "orders", UID: "check-uid", Controller: &yes}}
+			c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "secrets.terdut.ryuvia.com/v1alpha1", Kind: "SecretCheck", Name: "orders", UID: "check-uid",
+				Controller: &yes}}
 		})
 		b := newFixture(t, secret(), grant(), check())
 		b.grants = true
@@ -144,7 +147,8 @@ func TestGrants(t *testing.T) {
 	composed := func(c *v1alpha1.SecretCheck) {
 		c.Name, c.UID = "orders-abc", "check-uid"
 		c.Spec.ForProvider.RequiredKeys = []v1alpha1.KeyRule{{Name: "password", Pattern: "^S"}, {Name: "token", Required: new(bool)}}
-		c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "terdut.ryuvia.com/v1alpha1", Kind: "SecretContract", Name: "orders", UID: "contract-uid", Controller: &yes}}
+		c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "terdut.ryuvia.com/v1alpha1", Kind: "SecretContract", Name: "orders", UID: "contract-uid",
+			Controller: &yes}}
 	}
 	const spec = "{secretRef: {name: orders-db}, requiredKeys: [{name: token, required: false}, {name: password, pattern: ^S}]}"
 	for name, tc := range map[string]struct {
@@ -165,7 +169,9 @@ func TestGrants(t *testing.T) {
 		"another annotation": {contractOf(spec), func(c *v1alpha1.SecretCheck) {
 			c.Spec.ForProvider.Rotation = &v1alpha1.RotationPolicy{RotatedAtAnnotation: "other"}
 		}, "False AccessNotApproved"},
-		"contract changed":        {contractOf("{secretRef: {name: orders-db}, requiredKeys: [{name: token}]}"), func(*v1alpha1.SecretCheck) {}, "False AccessNotApproved"},
+		"contract changed": {
+			contractOf("{secretRef: {name: orders-db}, requiredKeys: [{name: token}]}"), func(*v1alpha1.SecretCheck) {}, "False AccessNotApproved",
+		},
 		"owner is not a contract": {contractOf("{secretRef: orders-db}"), func(*v1alpha1.SecretCheck) {}, "False AccessNotApproved"},
 	} {
 		t.Run("composed: "+name, func(t *testing.T) {
@@ -194,7 +200,8 @@ func TestGrants(t *testing.T) {
 			xr.SetNamespace("")
 			xr.SetName("orders-x")
 			xr.SetUID("xr-uid")
-			refs := []any{map[string]any{"apiVersion": v1alpha1.SchemeGroupVersion.String(), "kind": v1alpha1.SecretCheckKind, "namespace": namespace, "name": "orders-abc"}}
+			refs := []any{map[string]any{"apiVersion": v1alpha1.SchemeGroupVersion.String(), "kind": v1alpha1.SecretCheckKind, "namespace": namespace,
+				"name": "orders-abc"}}
 			ref := map[string]any{"apiVersion": "terdut.ryuvia.com/v1alpha1", "kind": "SecretContract", "namespace": namespace, "name": "orders"}
 			back := map[string]any{"apiVersion": "terdut.ryuvia.com/v1alpha1", "kind": "XSecretContract", "name": "orders-x"}
 			if err := errors.Join(
@@ -204,7 +211,8 @@ func TestGrants(t *testing.T) {
 				t.Fatal(err)
 			}
 			mg := check(composed, func(c *v1alpha1.SecretCheck) {
-				c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "terdut.ryuvia.com/v1alpha1", Kind: "XSecretContract", Name: "orders-x", UID: "xr-uid", Controller: &yes}}
+				c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "terdut.ryuvia.com/v1alpha1", Kind: "XSecretContract", Name: "orders-x", UID: "xr-uid",
+					Controller: &yes}}
 			})
 			b := newFixture(t, secret(), forContract, xr, claim)
 			b.grants = true

@@ -41,7 +41,7 @@ type injection struct {
 }
 
 // decideInjections decides which workloads get variables now, and reports the others.
-func (v *verdict) decideInjections(spec contract.Spec, f *facts) {
+func (v *decision) decideInjections(spec contract.Spec, f *facts) {
 	policy := spec.Policy
 	policy.RequireWorkloadReference = false // The injection is what satisfies it.
 	for n, w := range f.workloads {
@@ -65,18 +65,18 @@ func (v *verdict) decideInjections(spec contract.Spec, f *facts) {
 		if reason == contract.ReasonNone {
 			v.injections = append(v.injections, dueInjection{Workload: w.Workload, variables: len(i.missing), patch: i.patch()})
 			reason = contract.ReasonInjectionRequested
-			if i.lastReason() == contract.ReasonInjectionNotPermitted.String() {
+			if i.lastReason() == contract.ReasonInjectionNotPermitted {
 				reason = contract.ReasonInjectionNotPermitted // Update tries again.
 			}
 		}
-		status.Reason = reason.String()
+		status.Reason = reason
 		v.workloads[n].Injection = status
 	}
 }
 
 // decide returns ReasonNone if the provider must add the missing variables now.
 func (i *injection) decide() contract.Reason {
-	switch r := consume.Check(i.template, i.target).Reason; r { //nolint:exhaustive // The others do not prevent the injection.
+	switch r := consume.Check(i.template, i.target).Reason; r { // The others do not prevent the injection.
 	case contract.ReasonEnvConflict, contract.ReasonContainerNotFound, contract.ReasonEvaluationBudgetExceeded:
 		return r
 	}
@@ -85,7 +85,7 @@ func (i *injection) decide() contract.Reason {
 		return contract.ReasonVariablesPresent
 	case !i.satisfied:
 		return contract.ReasonContractNotSatisfied
-	case !replacesPods(i.object):
+	case !i.rollingUpdate:
 		return contract.ReasonUnsupportedRolloutStrategy
 	case i.contractErr != nil:
 		return contract.ReasonWorkloadReadFailed
@@ -95,7 +95,7 @@ func (i *injection) decide() contract.Reason {
 	switch i.lastReason() {
 	// A user or a controller has removed variables. If the provider added them again, both could
 	// replace the Pods again and again.
-	case contract.ReasonVariablesPresent.String(), contract.ReasonVariablesRemoved.String():
+	case contract.ReasonVariablesPresent, contract.ReasonVariablesRemoved:
 		return contract.ReasonVariablesRemoved
 	}
 	return contract.ReasonNone
@@ -113,7 +113,7 @@ func (i *injection) approvesAll() bool {
 
 // lastReason returns the previous reason. It is empty if the contract has changed since, or if the
 // workload was recreated.
-func (i *injection) lastReason() string {
+func (i *injection) lastReason() contract.Reason {
 	created := i.object.GetCreationTimestamp()
 	if !i.sameSpec || i.last.LastCheckedTime == nil || !created.Before(i.last.LastCheckedTime) {
 		return ""
@@ -161,7 +161,7 @@ type dueInjection struct {
 // inject adds variables to the workloads that are due, also if another one cannot be changed.
 func (e *external) inject(ctx context.Context, mg *v1alpha1.SecretCheck) error {
 	var errs []error
-	for _, d := range e.verdict.injections {
+	for _, d := range e.decision.injections {
 		patch, err := json.Marshal(d.patch)
 		if err != nil {
 			return fmt.Errorf("cannot encode patch: %w", err)
@@ -185,33 +185,8 @@ func (e *external) inject(ctx context.Context, mg *v1alpha1.SecretCheck) error {
 				d.variables, mg.Spec.ForProvider.SecretRef.Name, d.Kind, d.Name)))
 		}
 		if s := statusOf(mg.Status.AtProvider.WorkloadStatuses, d.Workload); s != nil && s.Injection != nil {
-			s.Injection.Reason = reason.String()
+			s.Injection.Reason = reason
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// injectionMessage says why a workload does not have the variables of the contract.
-func (v verdict) injectionMessage(w v1alpha1.WorkloadStatus) string {
-	if w.Injection == nil {
-		return ""
-	}
-	switch w.Injection.Reason {
-	case contract.ReasonInjectionRequested.String():
-		return " The provider adds the variables soon."
-	case contract.ReasonContractNotSatisfied.String():
-		return " The provider adds the variables when the Secret satisfies the contract."
-	case contract.ReasonUnsupportedRolloutStrategy.String():
-		return " The provider does not add the variables: the workload is paused, or its update strategy does not replace all Pods."
-	case contract.ReasonInjectionNotPermitted.String():
-		return " The provider is not allowed to add the variables: an administrator must apply provider-restarts.yaml in this namespace."
-	case contract.ReasonVariablesRemoved.String():
-		return " A user or controller has removed the variables, so the provider does not add them again: change checkRequest to retry."
-	case contract.ReasonInjectionNotApproved.String():
-		if v.contract != "" {
-			return fmt.Sprintf(" To let the provider add the variables, approve them in two annotations of the workload: add %s to %s, and the variables listed in workloadStatuses[].injection to %s.",
-				v.contract, v1alpha1.AnnotationApprovedContract, v1alpha1.AnnotationApprovedVariables)
-		}
-	}
-	return ""
 }

@@ -48,18 +48,24 @@ func TestInjection(t *testing.T) {
 		want     string
 		injected bool
 	}{
-		"approved":                       {want: "VariablesPresent", injected: true},
-		"disabled":                       {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.Injection.Mode = "Disabled" }},
-		"EnvFrom":                        {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.Injection.Mode = "EnvFrom" }},
-		"no variables approved":          {workload: approvesVariables(""), want: "InjectionNotApproved"},
-		"one variable is not approved":   {workload: approvesVariables("api/DB_PASSWORD=orders-db/password"), want: "InjectionNotApproved"},
-		"approved for another Secret":    {workload: approvesVariables(strings.ReplaceAll(bothVariables, "orders-db", "other")), want: "InjectionNotApproved"},
-		"recreated contract":             {contract: func(c *v1alpha1.SecretCheck) { c.UID = "another-uid" }, want: "InjectionNotApproved"},
-		"changed contract":               {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].EnvName = "LD_PRELOAD" }, want: "InjectionNotApproved"},
-		"contract names another sidecar": {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.WorkloadRefs[0].Containers = []string{"metrics"} }, want: "InjectionNotApproved"},
-		"missing container":              {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.WorkloadRefs[0].Containers = []string{"api", "web"} }, want: "ContainerNotFound"},
-		"existing variable":              {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].EnvName = "LOG" }, want: "EnvConflict"},
-		"invalid Secret":                 {secret: secret(func(s *corev1.Secret) { s.Data["password"] = nil }), want: "ContractNotSatisfied"},
+		"approved":                     {want: "VariablesPresent", injected: true},
+		"disabled":                     {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.Injection.Mode = "Disabled" }},
+		"EnvFrom":                      {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.Injection.Mode = "EnvFrom" }},
+		"no variables approved":        {workload: approvesVariables(""), want: "InjectionNotApproved"},
+		"one variable is not approved": {workload: approvesVariables("api/DB_PASSWORD=orders-db/password"), want: "InjectionNotApproved"},
+		"approved for another Secret":  {workload: approvesVariables(strings.ReplaceAll(bothVariables, "orders-db", "other")), want: "InjectionNotApproved"},
+		"recreated contract":           {contract: func(c *v1alpha1.SecretCheck) { c.UID = "another-uid" }, want: "InjectionNotApproved"},
+		"changed contract": {
+			contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].EnvName = "LD_PRELOAD" }, want: "InjectionNotApproved",
+		},
+		"contract names another sidecar": {
+			contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.WorkloadRefs[0].Containers = []string{"metrics"} }, want: "InjectionNotApproved",
+		},
+		"missing container": {
+			contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.WorkloadRefs[0].Containers = []string{"api", "web"} }, want: "ContainerNotFound",
+		},
+		"existing variable": {contract: func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].EnvName = "LOG" }, want: "EnvConflict"},
+		"invalid Secret":    {secret: secret(func(s *corev1.Secret) { s.Data["password"] = nil }), want: "ContractNotSatisfied"},
 		"paused": {workload: func() client.Object {
 			d := approvesVariables(bothVariables)
 			d.Spec.Paused = true
@@ -88,7 +94,7 @@ func TestInjection(t *testing.T) {
 			got := ""
 			if len(mg.Status.AtProvider.WorkloadStatuses) > 0 {
 				if i := mg.Status.AtProvider.WorkloadStatuses[0].Injection; i != nil {
-					got = i.Reason
+					got = string(i.Reason)
 				}
 			}
 			if got != tc.want {
@@ -96,7 +102,7 @@ func TestInjection(t *testing.T) {
 			}
 			want := tc.workload.DeepCopyObject().(client.Object)
 			if tc.injected {
-				env := &templateOf(want).Spec.Containers[0].Env
+				env := &podControllerOf(want).template.Spec.Containers[0].Env
 				port := envOf("orders-db")
 				port.Name, port.ValueFrom.SecretKeyRef.Key, port.ValueFrom.SecretKeyRef.Optional = "port", "port", ptr.To(true)
 				*env = append(*env, envOf("orders-db"), port)
@@ -106,7 +112,8 @@ func TestInjection(t *testing.T) {
 			if err := b.kube.Get(t.Context(), client.ObjectKeyFromObject(want), after); err != nil {
 				t.Fatal(err)
 			}
-			if !equality.Semantic.DeepEqual(templateOf(want), templateOf(after)) || !equality.Semantic.DeepEqual(want.GetAnnotations(), after.GetAnnotations()) {
+			if !equality.Semantic.DeepEqual(podControllerOf(want).template, podControllerOf(after).template) || !equality.Semantic.DeepEqual(want.GetAnnotations(),
+				after.GetAnnotations()) {
 				t.Errorf("got workload %+v, want %+v", after, want)
 			}
 		})

@@ -1,34 +1,44 @@
 package secretcheck
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
+	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
-// TestEveryReasonIsExplained verifies that each reason for a problem has a message.
+// TestEveryReasonIsExplained verifies that each problem in the catalogue has a message. Only the
+// reasons of findings need no text of their own: their message names the key or the field.
 func TestEveryReasonIsExplained(t *testing.T) {
-	mg := check(ofDeployment, func(c *v1alpha1.SecretCheck) {
-		c.Spec.ForProvider.ExternalSecretRef = &v1alpha1.ExternalSecretReference{Name: "source", APIVersion: esV1}
-	})
-	for r := contract.ReasonNone; r == contract.ReasonNone || r.String() != ""; r++ {
-		v := verdict{workloads: []v1alpha1.WorkloadStatus{{Kind: "Deployment", Name: "api", Restart: &v1alpha1.RestartStatus{Reason: r.String()}}}}
-		got := v.message(mg, r)
-		inOrder := r == contract.ReasonRulesSatisfied || r == contract.ReasonNotConfigured || r == contract.ReasonNoRestartNeeded
-		if (got == "") != inOrder || strings.Contains(got, "%!") {
-			t.Errorf("message of reason %q: got %q", r, got)
+	// The first reason of each entry about findings.
+	ofKeys := []string{"InvalidSpec", "MissingRequiredKey", "TooShort", "TrailingNewline", "TLSUnexpectedBlock", "ValueTooLarge"}
+	ofFields := []string{"RequiredReferenceMissing", "KeyNotProjected"}
+	for _, e := range slices.Concat(reasons.SecretCheck.Entries, reasons.Restarts.Entries) {
+		for _, name := range e.Names {
+			r := contract.Reason(name)
+			v := decision{workloads: []v1alpha1.WorkloadStatus{{Kind: "Deployment", Name: "api", Reason: r}}}
+			if slices.Contains(ofKeys, e.Names[0]) {
+				v.result.Violations = []contract.Violation{{Key: "password", Rule: contract.RuleFormat, Reason: r}}
+			}
+			if slices.Contains(ofFields, e.Names[0]) || r == contract.ReasonContainerNotFound {
+				v.workloads[0].Findings = []v1alpha1.WorkloadFinding{{Path: "containers[api]", Reason: r}}
+			}
+			if got := v.message(check(ofDeployment), r); (got == "") != (e.Class == reasons.Healthy) || strings.ContainsAny(got, "{%") {
+				t.Errorf("message of reason %q: got %q", r, got)
+			}
 		}
 	}
 }
 
 // TestMessageNamesVariable verifies that a developer can find what to correct in a workload.
 func TestMessageNamesVariable(t *testing.T) {
-	v := verdict{workloads: []v1alpha1.WorkloadStatus{{
-		Kind: "Deployment", Name: "api", Reason: contract.ReasonEnvConflict.String(), Findings: []v1alpha1.WorkloadFinding{
-			{Path: "containers[api].env[A_KEY]", Reason: contract.ReasonRequiredReferenceMissing.String()},
-			{Path: "containers[api].env[DB_PASSWORD]", Reason: contract.ReasonEnvConflict.String()},
+	v := decision{workloads: []v1alpha1.WorkloadStatus{{
+		Kind: "Deployment", Name: "api", Reason: contract.ReasonEnvConflict, Findings: []v1alpha1.WorkloadFinding{
+			{Path: "containers[api].env[A_KEY]", Reason: contract.ReasonRequiredReferenceMissing},
+			{Path: "containers[api].env[DB_PASSWORD]", Reason: contract.ReasonEnvConflict},
 		},
 	}}}
 	want := `Deployment "api" does not consume Secret "orders-db" as specified: correct containers[api].env[DB_PASSWORD].`

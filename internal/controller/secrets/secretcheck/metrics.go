@@ -37,7 +37,7 @@ const (
 )
 
 // measure records one evaluation.
-func measure(v verdict, err error, took time.Duration) {
+func measure(v decision, err error, took time.Duration) {
 	outcome := outcomeUnknown
 	switch {
 	case err != nil:

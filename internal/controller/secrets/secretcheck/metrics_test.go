@@ -86,34 +86,40 @@ func TestContractMetrics(t *testing.T) {
 		"satisfied": {
 			o:      on,
 			checks: []client.Object{check(named("orders", 0), found(0, 0, 3))},
-			want:   map[string]float64{"secret_contract_ready shop/orders": 1, "secret_contract_missing_keys shop/orders": 0, "secret_contract_violations shop/orders": 0},
+			want: map[string]float64{"secret_contract_ready shop/orders": 1, "secret_contract_missing_keys shop/orders": 0,
+				"secret_contract_violations shop/orders": 0},
 		},
 		"violated": {
 			o:      on,
 			checks: []client.Object{check(named("orders", 0), found(2, 5, 3))},
-			want:   map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 2, "secret_contract_violations shop/orders": 5},
+			want: map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 2,
+				"secret_contract_violations shop/orders": 5},
 		},
 		"satisfied for an old generation": {
 			o:      on,
 			checks: []client.Object{check(named("orders", 0), found(0, 0, 2))},
-			want:   map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 0, "secret_contract_violations shop/orders": 0},
+			want: map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 0,
+				"secret_contract_violations shop/orders": 0},
 		},
 		"not checked yet": {
 			o:      on,
 			checks: []client.Object{check(named("orders", 0))},
-			want:   map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 0, "secret_contract_violations shop/orders": 0},
+			want: map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 0,
+				"secret_contract_violations shop/orders": 0},
 		},
 		"SecretCheck without a contract": {
 			o:      on,
 			checks: []client.Object{check(found(0, 0, 3))},
 			want: map[string]float64{
-				"secret_contract_ready shop/SecretCheck/orders": 1, "secret_contract_missing_keys shop/SecretCheck/orders": 0, "secret_contract_violations shop/SecretCheck/orders": 0,
+				"secret_contract_ready shop/SecretCheck/orders": 1, "secret_contract_missing_keys shop/SecretCheck/orders": 0,
+				"secret_contract_violations shop/SecretCheck/orders": 0,
 			},
 		},
 		"two SecretChecks of one contract": {
 			o:      on,
 			checks: []client.Object{check(named("orders", time.Second), found(0, 0, 3)), check(named("orders", time.Hour), found(1, 1, 3))},
-			want:   map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 1, "secret_contract_violations shop/orders": 1},
+			want: map[string]float64{"secret_contract_ready shop/orders": 0, "secret_contract_missing_keys shop/orders": 1,
+				"secret_contract_violations shop/orders": 1},
 		},
 		"not the leader": {
 			o:       on,
@@ -202,9 +208,11 @@ func TestContractOf(t *testing.T) {
 		check *v1alpha1.SecretCheck
 		want  string
 	}{
-		"composite":              {composed("orders", nil), "orders"},
-		"claim":                  {composed("orders-x7k2p", map[string]string{"crossplane.io/claim-name": "orders"}), "orders"},
-		"label without an owner": {&v1alpha1.SecretCheck{ObjectMeta: metav1.ObjectMeta{Name: "check", Labels: map[string]string{"crossplane.io/claim-name": "orders"}}}, "SecretCheck/check"},
+		"composite": {composed("orders", nil), "orders"},
+		"claim":     {composed("orders-x7k2p", map[string]string{"crossplane.io/claim-name": "orders"}), "orders"},
+		"label without an owner": {
+			&v1alpha1.SecretCheck{ObjectMeta: metav1.ObjectMeta{Name: "check", Labels: map[string]string{"crossplane.io/claim-name": "orders"}}}, "SecretCheck/check",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := contractOf(tc.check); got != tc.want {

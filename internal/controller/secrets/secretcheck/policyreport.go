@@ -12,8 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
@@ -41,12 +39,9 @@ func (e *external) publish(ctx context.Context, mg *v1alpha1.SecretCheck) {
 	}
 	name := cmp.Or(owner.KnownAs(mg), mg.Name)
 	count, results := map[string]int64{}, []any{}
-	for _, t := range []xpv2.ConditionType{
-		v1alpha1.TypeSecretExists, v1alpha1.TypeKeysValid, v1alpha1.TypeExternalSecretReady,
-		v1alpha1.TypeWorkloadsConfigured, v1alpha1.TypeRotationPolicySatisfied,
-	} {
+	for _, t := range conditionTypes {
 		c := mg.GetCondition(t)
-		if string(c.Reason) == contract.ReasonNotConfigured.String() {
+		if t == v1alpha1.TypeWorkloadsCurrent || c.Reason == contract.ReasonNotConfigured {
 			continue
 		}
 		result := map[corev1.ConditionStatus]string{corev1.ConditionTrue: "pass", corev1.ConditionFalse: "fail", corev1.ConditionUnknown: "error"}[c.Status]

@@ -41,7 +41,8 @@ func TestPolicyReport(t *testing.T) {
 		"scope":   map[string]any{"apiVersion": "v1", "kind": "Secret", "namespace": "shop", "name": "orders-db"},
 		"summary": map[string]any{"pass": int64(1), "fail": int64(1), "error": int64(1)},
 		"results": []any{
-			result("SecretExists", "pass", "RulesSatisfied"), result("KeysValid", "fail", "MissingRequiredKey"), result("WorkloadsConfigured", "error", "WorkloadReadFailed"),
+			result("SecretExists", "pass", "RulesSatisfied"), result("KeysValid", "fail", "MissingRequiredKey"),
+			result("WorkloadsConfigured", "error", "WorkloadReadFailed"),
 		},
 	}
 	if diff := cmp.Diff(want, b.report.Object); diff != "" {

@@ -1,6 +1,7 @@
 package secretcheck
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -11,7 +12,6 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/contract"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
@@ -21,27 +21,30 @@ const (
 	eventFailed event.Reason = "SecretValidationFailed"
 )
 
-// quietTime is the minimum time between two status writes for a Secret that changes without new
+// conditionTypes has the condition of each check. Satisfied combines them.
+var conditionTypes = []xpv2.ConditionType{
+	v1alpha1.TypeSecretExists, v1alpha1.TypeKeysValid, v1alpha1.TypeExternalSecretReady,
+	v1alpha1.TypeWorkloadsConfigured, v1alpha1.TypeRotationPolicySatisfied, v1alpha1.TypeWorkloadsCurrent,
+}
+
+// debounceTime is the minimum time between two status writes for a Secret that changes without new
 // findings. Each write also updates the SecretContract, and Crossplane throttles composites that
 // change too often.
-const quietTime = 10 * time.Second
+const debounceTime = 10 * time.Second
 
 // report writes conditions, status and events. After an error the previous findings stay, with
 // Unknown conditions. If the approval is unknown too, the findings are removed.
-func (e *external) report(mg *v1alpha1.SecretCheck, v verdict, approved bool, err error) {
+func (e *external) report(mg *v1alpha1.SecretCheck, v decision, approved bool, err error) {
 	was, before := mg.GetCondition(v1alpha1.TypeSatisfied), mg.Status.AtProvider
 	switch {
 	case err == nil:
-		mg.Status.AtProvider = e.calm(before, v.observation(mg, e.now()))
+		mg.Status.AtProvider = e.debounce(before, v.observation(mg, e.now()))
 	case !approved:
 		mg.Status.AtProvider = v1alpha1.SecretCheckObservation{ContractGeneration: before.ContractGeneration}
 		mg.Status.AtProvider.CheckRequest = before.CheckRequest
 	}
 
-	for _, t := range []xpv2.ConditionType{
-		v1alpha1.TypeSecretExists, v1alpha1.TypeKeysValid, v1alpha1.TypeExternalSecretReady,
-		v1alpha1.TypeWorkloadsConfigured, v1alpha1.TypeRotationPolicySatisfied, v1alpha1.TypeWorkloadsCurrent,
-	} {
+	for _, t := range conditionTypes {
 		c := v.conditions[t]
 		setup.Mark(mg, setup.Condition(t, c.status, reasonOf(c), v.message(mg, c.reason)))
 	}
@@ -63,22 +66,17 @@ func (e *external) report(mg *v1alpha1.SecretCheck, v verdict, approved bool, er
 }
 
 // reasonOf returns the reason for the API, which must not be empty.
-func reasonOf(c condition) xpv2.ConditionReason {
-	if c.reason == contract.ReasonNone {
-		return setup.ReasonUnknown
-	}
-	return xpv2.ConditionReason(c.reason.String())
-}
+func reasonOf(c condition) xpv2.ConditionReason { return cmp.Or(c.reason, setup.ReasonUnknown) }
 
-// calm returns the previous observation if nothing changed except the time of the check. If only
-// the version of the Secret changed, it delays the new observation until quietTime has passed.
-func (e *external) calm(before, after v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
+// debounce returns the previous observation if nothing changed except the time of the check. If only
+// the version of the Secret changed, it delays the new observation until debounceTime has passed.
+func (e *external) debounce(before, after v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
 	same := after.DeepCopy()
 	same.LastCheckedTime = before.LastCheckedTime
 	if equality.Semantic.DeepEqual(before, *same) {
 		return before
 	}
-	if before.LastCheckedTime == nil || e.now().Sub(before.LastCheckedTime.Time) >= quietTime {
+	if before.LastCheckedTime == nil || e.now().Sub(before.LastCheckedTime.Time) >= debounceTime {
 		return after
 	}
 	same.NextCheckTime = before.NextCheckTime
@@ -89,7 +87,7 @@ func (e *external) calm(before, after v1alpha1.SecretCheckObservation) v1alpha1.
 	if !equality.Semantic.DeepEqual(before, *same) {
 		return after
 	}
-	next := metav1.NewTime(before.LastCheckedTime.Add(quietTime))
+	next := metav1.NewTime(before.LastCheckedTime.Add(debounceTime))
 	if n := after.NextCheckTime; n != nil && n.Before(&next) {
 		next = *n
 	}
@@ -97,8 +95,8 @@ func (e *external) calm(before, after v1alpha1.SecretCheckObservation) v1alpha1.
 	return before
 }
 
-// observation returns the verdict for the API.
-func (v verdict) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.SecretCheckObservation {
+// observation returns the decision for the API.
+func (v decision) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.SecretCheckObservation {
 	checked := metav1.NewTime(now.Truncate(time.Second))
 	o := v1alpha1.SecretCheckObservation{ContractGeneration: mg.Spec.ForProvider.ContractGeneration}
 	o.CheckRequest = mg.Spec.ForProvider.CheckRequest
@@ -111,7 +109,7 @@ func (v verdict) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.S
 		o.NextCheckTime = &next
 	}
 	o.MissingKeys, o.MissingKeyCount, o.ViolationCount = v.result.Missing, int32(v.result.MissingCount), int32(v.result.ViolationCount)
-	o.Violations, o.Warnings, o.Truncated = findings(v.result.Violations), findings(v.result.Warnings), v.result.Truncated
+	o.Violations, o.Warnings, o.Truncated = v.result.Violations, v.result.Warnings, v.result.Truncated
 	for _, w := range v.workloads {
 		o.Truncated = o.Truncated || int(w.FindingCount) > len(w.Findings) || int(w.UseCount) > len(w.Uses)
 	}
@@ -119,12 +117,4 @@ func (v verdict) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.S
 		o.Certificates = append(o.Certificates, v1alpha1.CertificateStatus{Key: c.Key, NotAfter: metav1.NewTime(c.NotAfter)})
 	}
 	return o
-}
-
-func findings(vs []contract.Violation) []v1alpha1.Finding {
-	var out []v1alpha1.Finding
-	for _, v := range vs {
-		out = append(out, v1alpha1.Finding{Key: v.Key, Rule: v.Rule.String(), Reason: v.Reason.String()})
-	}
-	return out
 }

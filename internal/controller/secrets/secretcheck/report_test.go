@@ -12,11 +12,11 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/contract/declared"
+	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
 // TestUnchangedStatus verifies that the status is written only if something changed, and that
-// events are sent only for a new verdict.
+// events are sent only for a new decision.
 func TestUnchangedStatus(t *testing.T) {
 	mg := check()
 	b := newFixture(t, secret())
@@ -39,7 +39,7 @@ func TestUnchangedStatus(t *testing.T) {
 		t.Errorf("the status changed: -want, +got:\n%s", diff)
 	}
 
-	// A new version of the Secret without new findings is reported once in quietTime.
+	// A new version of the Secret without new findings is reported once in debounceTime.
 	s := &corev1.Secret{}
 	touch := func(data map[string][]byte) {
 		t.Helper()
@@ -60,15 +60,15 @@ func TestUnchangedStatus(t *testing.T) {
 	before := shown()
 	touch(map[string][]byte{"password": []byte("c")})
 	if shown() != before {
-		t.Error("the second change was reported before quietTime")
+		t.Error("the second change was reported before debounceTime")
 	}
-	if d := pollInterval(func() time.Time { return b.at })(mg, time.Minute); d != quietTime {
-		t.Errorf("poll interval is %s, want %s", d, quietTime)
+	if d := pollInterval(func() time.Time { return b.at })(mg, time.Minute); d != debounceTime {
+		t.Errorf("poll interval is %s, want %s", d, debounceTime)
 	}
-	b.at = b.at.Add(quietTime)
+	b.at = b.at.Add(debounceTime)
 	look()
 	if shown() != s.ResourceVersion {
-		t.Error("the last change was not reported after quietTime")
+		t.Error("the last change was not reported after debounceTime")
 	}
 	// New findings are reported immediately.
 	touch(map[string][]byte{"other": []byte("c")})
@@ -156,7 +156,7 @@ func TestStoredStatus(t *testing.T) {
 		s.Data["tls.crt"], s.Data["tls.key"] = selfSigned(t, noon.Add(-time.Hour), noon.Add(time.Hour))
 	}
 	rotated := func(s *corev1.Secret) {
-		s.Annotations = map[string]string{declared.RotatedAt: noon.Add(-time.Hour - 300*time.Millisecond).Format(time.RFC3339Nano)}
+		s.Annotations = map[string]string{contract.DefaultRotatedAtAnnotation: noon.Add(-time.Hour - 300*time.Millisecond).Format(time.RFC3339Nano)}
 	}
 	for name, tc := range map[string]struct {
 		mg     *v1alpha1.SecretCheck
@@ -208,7 +208,7 @@ func TestDeadlineBeforeQuietTime(t *testing.T) {
 	age := "24h"
 	mg := check(func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.Rotation = &v1alpha1.RotationPolicy{MaxAge: &age} })
 	b := newFixture(t, secret(func(s *corev1.Secret) {
-		s.Annotations = map[string]string{declared.RotatedAt: noon.Add(3*time.Second - 24*time.Hour).Format(time.RFC3339)}
+		s.Annotations = map[string]string{contract.DefaultRotatedAtAnnotation: noon.Add(3*time.Second - 24*time.Hour).Format(time.RFC3339)}
 	}))
 	for i := range 2 {
 		s := &corev1.Secret{}

@@ -77,10 +77,10 @@ func (e *external) gatherRestart(ctx context.Context, mg *v1alpha1.SecretCheck, 
 	}
 	for i := range f.workloads {
 		w := &f.workloads[i]
-		if w.err != nil || selectorOf(w.object) == nil {
+		if w.err != nil || w.selector == nil {
 			continue
 		}
-		selector, err := metav1.LabelSelectorAsSelector(selectorOf(w.object))
+		selector, err := metav1.LabelSelectorAsSelector(w.selector)
 		if err != nil {
 			w.podsErr = err
 			continue
@@ -157,7 +157,7 @@ type restart struct {
 }
 
 // decideRestarts decides which workloads are restarted now, and reports the others.
-func (v *verdict) decideRestarts(spec contract.Spec, f *facts, now time.Time) {
+func (v *decision) decideRestarts(spec contract.Spec, f *facts, now time.Time) {
 	v.version = connect.Version(f.secret)
 	var conditions []condition
 	for i, w := range f.workloads {
@@ -165,7 +165,7 @@ func (v *verdict) decideRestarts(spec contract.Spec, f *facts, now time.Time) {
 		case w.err != nil && !notServed(w.err):
 			conditions = append(conditions, unreadableWorkload(w.err))
 			continue
-		case w.err != nil || selectorOf(w.object) == nil:
+		case w.err != nil || w.selector == nil:
 			continue // There are no Pods that can be replaced.
 		}
 		r := restart{
@@ -180,7 +180,7 @@ func (v *verdict) decideRestarts(spec contract.Spec, f *facts, now time.Time) {
 			v.restarts = append(v.restarts, w.Workload)
 			reason = contract.ReasonRestartRequested
 		}
-		v.workloads[i].Restart = &v1alpha1.RestartStatus{Reason: reason.String(), Time: r.previous.Time}
+		v.workloads[i].Restart = &v1alpha1.RestartStatus{Reason: reason, Time: r.previous.Time}
 		conditions = append(conditions, restartCondition(reason))
 	}
 	v.conditions[v1alpha1.TypeWorkloadsCurrent] = combine(conditions)
@@ -216,7 +216,7 @@ func (r *restart) decide(now time.Time) contract.Reason {
 		case !restarted && !terminating:
 			return contract.ReasonNoRestartNeeded
 		// A completed rollout stays completed when a Pod is unavailable later.
-		case !terminating && (state == rolloutCompleted || r.previous.Reason == contract.ReasonRolloutCompleted.String()):
+		case !terminating && (state == rolloutCompleted || r.previous.Reason == contract.ReasonRolloutCompleted):
 			return contract.ReasonRolloutCompleted
 		case state == rolloutFailed:
 			return contract.ReasonRolloutStuck
@@ -227,7 +227,7 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	switch {
 	case !r.satisfied || r.usesInvalidSecret():
 		return contract.ReasonContractNotSatisfied
-	case !replacesPods(r.object):
+	case !r.rollingUpdate:
 		return contract.ReasonUnsupportedRolloutStrategy
 	case !r.approves(r.contract):
 		return contract.ReasonRestartNotApproved
@@ -239,7 +239,7 @@ func (r *restart) decide(now time.Time) contract.Reason {
 		return contract.ReasonLoginNotVerified
 	// The status has the request before the restart. So a result of an earlier restart cannot be
 	// mistaken for that of this one.
-	case r.previous.Reason != contract.ReasonRestartRequested.String():
+	case r.previous.Reason != contract.ReasonRestartRequested:
 		return contract.ReasonRestartRequested
 	}
 	return contract.ReasonNone
@@ -255,15 +255,14 @@ func (r *restart) usesInvalidSecret() bool {
 // rollout returns the state of the workload. StatefulSets and DaemonSets do not report that a
 // rollout does not proceed.
 func (r *restart) rollout(now time.Time) rollout {
-	state := rolloutOf(r.object)
-	if _, reports := r.object.(*appsv1.Deployment); reports || state == rolloutCompleted || r.previous.Time == nil {
-		return state
+	if _, reports := r.object.(*appsv1.Deployment); reports || r.state == rolloutCompleted || r.previous.Time == nil {
+		return r.state
 	}
 	// The last restart can have been for an earlier change.
 	if now.Sub(r.previous.Time.Time) > rolloutDeadline && now.Sub(r.changedAt.Time) > rolloutDeadline {
 		return rolloutFailed
 	}
-	return state
+	return r.state
 }
 
 // outdated reports whether Pods run with old values of the Secret, and whether such Pods are
@@ -304,11 +303,11 @@ func (r *restart) startedBefore(p *corev1.Pod) bool {
 }
 
 // delay returns for how long after the change a container can start with previous data.
-func (r *restart) delay(p *corev1.Pod, f consume.Form) time.Duration {
+func (r *restart) delay(p *corev1.Pod, form string) time.Duration {
 	switch {
 	case r.restart.created || !p.CreationTimestamp.Before(&r.changedAt):
 		return 0
-	case f == consume.FormSubPath:
+	case form == consume.FormSubPath:
 		return fileUpdateTime
 	}
 	return startTime
@@ -318,7 +317,7 @@ func (r *restart) delay(p *corev1.Pod, f consume.Form) time.Duration {
 // can have changed since Observe. The next reconcile then decides again.
 func (e *external) restart(ctx context.Context, mg *v1alpha1.SecretCheck) error {
 	name := mg.Spec.ForProvider.SecretRef.Name
-	due := e.verdict
+	due := e.decision
 	if len(due.restarts) == 0 {
 		return nil
 	}
@@ -344,7 +343,7 @@ func (e *external) restart(ctx context.Context, mg *v1alpha1.SecretCheck) error 
 		}
 		now := metav1.NewTime(e.now().Truncate(time.Second))
 		if s := statusOf(mg.Status.AtProvider.WorkloadStatuses, w); s != nil {
-			s.Restart = &v1alpha1.RestartStatus{Reason: contract.ReasonRolloutInProgress.String(), Time: &now}
+			s.Restart = &v1alpha1.RestartStatus{Reason: contract.ReasonRolloutInProgress, Time: &now}
 		}
 		e.recorder.Event(mg, event.Normal(eventRestarted, fmt.Sprintf("Restarted %s %q, because the data of Secret %q has changed.", w.Kind, w.Name, name)))
 	}
@@ -354,18 +353,10 @@ func (e *external) restart(ctx context.Context, mg *v1alpha1.SecretCheck) error 
 // restarting reports whether a workload waits for variables or its restart, or is being restarted.
 // No watch reports the progress.
 func restarting(c *v1alpha1.SecretCheck) bool {
+	pending := []contract.Reason{
+		contract.ReasonRestartRequested, contract.ReasonRolloutInProgress, contract.ReasonLoginNotVerified, contract.ReasonContractNotSatisfied,
+	}
 	return slices.ContainsFunc(c.Status.AtProvider.WorkloadStatuses, func(s v1alpha1.WorkloadStatus) bool {
-		if s.Injection != nil && s.Injection.Reason == contract.ReasonInjectionRequested.String() {
-			return true
-		}
-		if s.Restart == nil {
-			return false
-		}
-		switch s.Restart.Reason {
-		case contract.ReasonRestartRequested.String(), contract.ReasonRolloutInProgress.String(), contract.ReasonLoginNotVerified.String(),
-			contract.ReasonContractNotSatisfied.String():
-			return true
-		}
-		return false
+		return s.Injection != nil && s.Injection.Reason == contract.ReasonInjectionRequested || s.Restart != nil && slices.Contains(pending, s.Restart.Reason)
 	})
 }

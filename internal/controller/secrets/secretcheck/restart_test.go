@@ -116,7 +116,7 @@ func approve(uid string) func(client.Object) {
 func (c *cluster) control() {
 	c.t.Helper()
 	o := c.read()
-	template := templateOf(o)
+	template := podControllerOf(o).template
 	replace := !equality.Semantic.DeepEqual(template, c.rolledOut)
 	if replace && !c.stopped {
 		pod := &corev1.Pod{ObjectMeta: *template.ObjectMeta.DeepCopy(), Spec: template.Spec}
@@ -297,11 +297,12 @@ func TestRestartedWorkloads(t *testing.T) {
 
 			// Only the annotation has changed.
 			after, key := c.read(), restartAnnotation+"check-uid"
-			if _, ok := templateOf(after).Annotations[key]; ok != (tc.rollouts > 0) {
-				t.Errorf("annotations of the template: %v", templateOf(after).Annotations)
+			if _, ok := podControllerOf(after).template.Annotations[key]; ok != (tc.rollouts > 0) {
+				t.Errorf("annotations of the template: %v", podControllerOf(after).template.Annotations)
 			}
-			delete(templateOf(after).Annotations, key)
-			if !equality.Semantic.DeepEqual(templateOf(before), templateOf(after)) || !equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
+			delete(podControllerOf(after).template.Annotations, key)
+			if !equality.Semantic.DeepEqual(podControllerOf(before).template, podControllerOf(after).template) || !equality.Semantic.DeepEqual(before.GetAnnotations(),
+				after.GetAnnotations()) {
 				t.Errorf("the workload has changed: was %+v, is %+v", before, after)
 			}
 		})
@@ -444,7 +445,7 @@ func TestRestarts(t *testing.T) {
 		"the owner restarts the workload after a rotation": func(c *cluster) {
 			c.write("two")
 			c.at = c.at.Add(time.Second)
-			c.change(func(o client.Object) { templateOf(o).Annotations = map[string]string{"checksum": "two"} })
+			c.change(func(o client.Object) { podControllerOf(o).template.Annotations = map[string]string{"checksum": "two"} })
 			c.at = c.at.Add(time.Second)
 			c.control()
 			c.pass(2 * time.Minute)
@@ -562,7 +563,7 @@ func TestRestarts(t *testing.T) {
 			c.pass(time.Hour)
 			c.write("three")
 			c.stopped = true
-			c.change(func(o client.Object) { templateOf(o).Spec.Containers[0].Image = "new" })
+			c.change(func(o client.Object) { podControllerOf(o).template.Spec.Containers[0].Image = "new" })
 			c.control()
 			c.pass(5 * time.Minute)
 			c.want(1, "False RolloutInProgress")
@@ -653,9 +654,9 @@ func TestRestarts(t *testing.T) {
 			c.stopped = true
 			for range 60 {
 				c.pass(restartPoll)
-				if o := c.read(); len(templateOf(o).Annotations) > 0 {
+				if o := c.read(); len(podControllerOf(o).template.Annotations) > 0 {
 					c.rollouts++
-					c.change(func(o client.Object) { templateOf(o).Annotations = nil })
+					c.change(func(o client.Object) { podControllerOf(o).template.Annotations = nil })
 				}
 				// The previous Pods stay.
 				c.stopped = false
@@ -739,16 +740,16 @@ func TestStuckStatefulSet(t *testing.T) {
 // TestRefusedRestart verifies that a workload that cannot be restarted does not block the others.
 func TestRefusedRestart(t *testing.T) {
 	c := newCluster(t, approvedDeployment())
-	c.verdict = verdict{contract: "check-uid", restarts: []contract.Workload{
+	c.decision = decision{contract: "check-uid", restarts: []contract.Workload{
 		{APIVersion: "apps/v1", Kind: "Deployment", Name: "deleted"}, {APIVersion: "apps/v1", Kind: "Deployment", Name: "api"},
 	}}
 	s, err := c.secrets.Object(t.Context(), types.NamespacedName{Namespace: namespace, Name: "orders-db"})
 	c.must(err)
-	c.verdict.version = connect.Version(s)
+	c.decision.version = connect.Version(s)
 	if _, err := c.Update(t.Context(), c.mg); err == nil {
 		t.Error("the error of the first workload is lost")
 	}
-	if a := templateOf(c.read()).Annotations; len(a) != 1 {
+	if a := podControllerOf(c.read()).template.Annotations; len(a) != 1 {
 		t.Errorf("the second workload was not restarted: %v", a)
 	}
 }
@@ -768,7 +769,7 @@ func TestRestartOfChangedSecret(t *testing.T) {
 	if _, err := e.Update(t.Context(), c.mg); err != nil {
 		t.Fatal(err)
 	}
-	if a := templateOf(c.read()).Annotations; len(a) > 0 {
+	if a := podControllerOf(c.read()).template.Annotations; len(a) > 0 {
 		t.Errorf("the workload was restarted for an old version: %v", a)
 	}
 	c.fail = func(string) error { return errTimeout }

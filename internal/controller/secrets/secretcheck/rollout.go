@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -15,39 +16,57 @@ import (
 type rollout int
 
 const (
-	// rolloutCompleted : all Pods have the current template and are available.
+	// rolloutCompleted means that all Pods have the current template and are available.
 	rolloutCompleted rollout = iota
-	// rolloutReplacing : Pods with an earlier template are left.
+	// rolloutReplacing means that Pods with an earlier template are left.
 	rolloutReplacing
-	// rolloutUnavailable : all Pods have the current template, but some are not available.
+	// rolloutUnavailable means that all Pods have the current template, but some are not available.
 	rolloutUnavailable
-	// rolloutFailed : the controller reports that the rollout does not proceed.
+	// rolloutFailed means that the controller reports that the rollout does not proceed.
 	rolloutFailed
 )
 
-// rolloutOf returns the state of a workload. kubectl rollout status uses the same fields.
-func rolloutOf(o client.Object) rollout {
+// A podController has what all kinds of workloads have in common.
+type podController struct {
+	template *corev1.PodTemplateSpec
+	// selector is nil for Jobs and CronJobs, whose Pods are not replaced.
+	selector *metav1.LabelSelector
+	// rollingUpdate reports whether a change of the template replaces all Pods step by step.
+	rollingUpdate bool
+	state         rollout
+}
+
+// podControllerOf reads a workload. kubectl rollout status uses the same fields for the state.
+func podControllerOf(o client.Object) podController {
 	switch w := o.(type) {
 	case *appsv1.Deployment:
 		s, replicas := w.Status, ptr.Deref(w.Spec.Replicas, 1)
+		replacing := s.ObservedGeneration < w.Generation || s.UpdatedReplicas < replicas || s.Replicas > s.UpdatedReplicas
+		state := stateOf(replacing, s.AvailableReplicas < replicas)
 		for _, c := range s.Conditions {
 			if c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse && s.ObservedGeneration >= w.Generation {
-				return rolloutFailed
+				state = rolloutFailed
 			}
 		}
-		replacing := s.UpdatedReplicas < replicas || s.Replicas > s.UpdatedReplicas
-		return stateOf(s.ObservedGeneration < w.Generation || replacing, s.AvailableReplicas < replicas)
+		return podController{&w.Spec.Template, w.Spec.Selector, !w.Spec.Paused && isRolling(w.Spec.Strategy.Type), state}
 	case *appsv1.StatefulSet:
-		s, replicas := w.Status, ptr.Deref(w.Spec.Replicas, 1)
-		replacing := s.UpdateRevision != s.CurrentRevision && s.UpdatedReplicas < replicas
-		return stateOf(s.ObservedGeneration < w.Generation || replacing, s.ReadyReplicas < replicas)
+		s, replicas, strategy := w.Status, ptr.Deref(w.Spec.Replicas, 1), w.Spec.UpdateStrategy
+		replacing := s.ObservedGeneration < w.Generation || s.UpdateRevision != s.CurrentRevision && s.UpdatedReplicas < replicas
+		partitioned := strategy.RollingUpdate != nil && ptr.Deref(strategy.RollingUpdate.Partition, 0) > 0
+		return podController{&w.Spec.Template, w.Spec.Selector, !partitioned && isRolling(strategy.Type), stateOf(replacing, s.ReadyReplicas < replicas)}
 	case *appsv1.DaemonSet:
-		s := w.Status
-		replacing := s.UpdatedNumberScheduled < s.DesiredNumberScheduled
-		return stateOf(s.ObservedGeneration < w.Generation || replacing, s.NumberAvailable < s.DesiredNumberScheduled)
+		s, replicas := w.Status, w.Status.DesiredNumberScheduled
+		replacing := s.ObservedGeneration < w.Generation || s.UpdatedNumberScheduled < replicas
+		return podController{&w.Spec.Template, w.Spec.Selector, isRolling(w.Spec.UpdateStrategy.Type), stateOf(replacing, s.NumberAvailable < replicas)}
+	case *batchv1.Job:
+		return podController{template: &w.Spec.Template}
+	case *batchv1.CronJob:
+		return podController{template: &w.Spec.JobTemplate.Spec.Template}
 	}
-	return rolloutCompleted
+	return podController{}
 }
+
+func isRolling[T ~string](strategy T) bool { return strategy == "" || strategy == "RollingUpdate" }
 
 func stateOf(replacing, unavailable bool) rollout {
 	switch {
@@ -69,34 +88,4 @@ func controls(o client.Object, p *corev1.Pod) bool {
 		return ref.Kind == "ReplicaSet" && ref.Name == o.GetName()+"-"+hash
 	}
 	return ref != nil && ref.UID == o.GetUID()
-}
-
-// replacesPods reports whether the controller of a workload replaces all Pods step by step after a
-// change of the Pod template.
-func replacesPods(o client.Object) bool {
-	switch w := o.(type) {
-	case *appsv1.Deployment:
-		return !w.Spec.Paused && (w.Spec.Strategy.Type == "" || w.Spec.Strategy.Type == appsv1.RollingUpdateDeploymentStrategyType)
-	case *appsv1.StatefulSet:
-		s := w.Spec.UpdateStrategy
-		partitioned := s.RollingUpdate != nil && ptr.Deref(s.RollingUpdate.Partition, 0) > 0
-		return !partitioned && (s.Type == "" || s.Type == appsv1.RollingUpdateStatefulSetStrategyType)
-	case *appsv1.DaemonSet:
-		return w.Spec.UpdateStrategy.Type == "" || w.Spec.UpdateStrategy.Type == appsv1.RollingUpdateDaemonSetStrategyType
-	}
-	return false
-}
-
-// selectorOf returns the selector of a workload's Pods. It is nil for Jobs and CronJobs, whose Pods
-// are not replaced.
-func selectorOf(o client.Object) *metav1.LabelSelector {
-	switch w := o.(type) {
-	case *appsv1.Deployment:
-		return w.Spec.Selector
-	case *appsv1.StatefulSet:
-		return w.Spec.Selector
-	case *appsv1.DaemonSet:
-		return w.Spec.Selector
-	}
-	return nil
 }

@@ -2,7 +2,7 @@
 // contract, whether its ExternalSecret delivers it, and whether workloads consume it.
 //
 // There is no external resource: Observe evaluates the contract and writes status, events and
-// metrics. An evaluation has three steps. gather reads the objects, decide returns a verdict
+// metrics. An evaluation has three steps. gather reads the objects, decide returns a decision
 // without reading anything, and report writes it to the status. The data of Secrets is never
 // cached.
 //
@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -30,7 +32,6 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/contract"
-	"github.com/ryuvia/provider-terdut/internal/contract/declared"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
@@ -59,13 +60,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	if err := mgr.Add(c.enablePolicyReports(mgr)); err != nil {
 		return err
 	}
-	return setup.Managed(mgr, o, k,
-		setup.WatchSecrets(checksOf(kube, bySecret)),
-		watchWorkloads(mgr),
-		watchExternalSecrets(mgr, o.ExternalSecretVersions),
-		watchGrants(kube),
-		watchDeletions(c.changes),
-	)
+	return setup.Managed(mgr, o, k, setup.WatchSecrets(checksOf(kube, bySecret)), func(b *builder.Builder) { c.watch(mgr, b) })
 }
 
 var noFinalizer = resource.FinalizerFns{
@@ -73,7 +68,7 @@ var noFinalizer = resource.FinalizerFns{
 	RemoveFinalizerFn: func(context.Context, resource.Object) error { return nil },
 }
 
-// pollInterval returns a hook that polls a SecretCheck earlier if its verdict can change earlier,
+// pollInterval returns a hook that polls a SecretCheck earlier if its decision can change earlier,
 // or if an object cannot be read.
 func pollInterval(now func() time.Time) managed.PollIntervalHook {
 	return func(mg resource.Managed, poll time.Duration) time.Duration {
@@ -99,22 +94,10 @@ func pollInterval(now func() time.Time) managed.PollIntervalHook {
 
 // unreadable reports whether a condition is Unknown for a reason that no watch would resolve.
 func unreadable(c *v1alpha1.SecretCheck) bool {
-	for _, t := range []xpv2.ConditionType{
-		v1alpha1.TypeSatisfied, v1alpha1.TypeSecretExists, v1alpha1.TypeKeysValid,
-		v1alpha1.TypeExternalSecretReady, v1alpha1.TypeWorkloadsConfigured, v1alpha1.TypeRotationPolicySatisfied,
-		v1alpha1.TypeWorkloadsCurrent,
-	} {
-		condition := c.GetCondition(t)
-		switch string(condition.Reason) {
-		case contract.ReasonSecretNotFound.String(), contract.ReasonInvalidSpec.String(), contract.ReasonAccessNotApproved.String(),
-			contract.ReasonRestartNotPermitted.String():
-		default:
-			if condition.Status == corev1.ConditionUnknown {
-				return true
-			}
-		}
-	}
-	return false
+	watched := []contract.Reason{contract.ReasonSecretNotFound, contract.ReasonInvalidSpec, contract.ReasonAccessNotApproved, contract.ReasonRestartNotPermitted}
+	return slices.ContainsFunc(conditionTypes, func(t xpv2.ConditionType) bool {
+		return c.GetCondition(t).Status == corev1.ConditionUnknown && !slices.Contains(watched, c.GetCondition(t).Reason)
+	})
 }
 
 type connector struct {
@@ -154,8 +137,8 @@ func (c *connector) Connect(context.Context, *v1alpha1.SecretCheck) (managed.Typ
 type external struct {
 	*connector
 
-	// verdict is that of Observe, for Update.
-	verdict verdict
+	// decision is that of Observe, for Update.
+	decision decision
 }
 
 // errNoExternalResource is returned by methods that are never called.
@@ -166,13 +149,13 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.SecretCheck) (manag
 		return managed.ExternalObservation{}, nil
 	}
 	start := time.Now()
-	spec := declared.Spec(mg.Spec.ForProvider.ContractParameters, e.versions)
+	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters, e.versions)
 	f, err := e.gather(ctx, mg, spec)
 	v := undecided(spec, unknown(contract.ReasonNone), contract.ReasonNone)
 	if err == nil {
 		v = decide(spec, f, e.now())
 	}
-	e.verdict = v
+	e.decision = v
 	e.report(mg, v, f.approved, err)
 	e.publish(ctx, mg)
 	measure(v, err, time.Since(start))

@@ -16,7 +16,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/contract/declared"
+	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
 func externalSecretObject(mods ...func(map[string]any)) *unstructured.Unstructured {
@@ -61,7 +61,9 @@ func TestObserve(t *testing.T) {
 		s.OwnerReferences = []metav1.OwnerReference{{APIVersion: esV1, Kind: kindExternalSecret, Name: "source", UID: "es-uid", Controller: &yes}}
 	})
 	rotated := func(at time.Time) *corev1.Secret {
-		return secret(func(s *corev1.Secret) { s.Annotations = map[string]string{declared.RotatedAt: at.Format(time.RFC3339)} })
+		return secret(func(s *corev1.Secret) {
+			s.Annotations = map[string]string{contract.DefaultRotatedAtAnnotation: at.Format(time.RFC3339)}
+		})
 	}
 	withES := func(c *v1alpha1.SecretCheck) {
 		c.Spec.ForProvider.ExternalSecretRef = &v1alpha1.ExternalSecretReference{Name: "source", APIVersion: esV1}
@@ -83,102 +85,104 @@ func TestObserve(t *testing.T) {
 		exists, val = v1alpha1.TypeSecretExists, v1alpha1.TypeKeysValid
 	)
 	cases := map[string]struct {
-		mg      *v1alpha1.SecretCheck
-		objects []client.Object
-		fail    func(string) error
-		want    map[xpv2.ConditionType]string // Conditions besides Satisfied and Ready.
-		verdict string
-		err     bool
+		mg       *v1alpha1.SecretCheck
+		objects  []client.Object
+		fail     func(string) error
+		want     map[xpv2.ConditionType]string // Conditions besides Satisfied and Ready.
+		decision string
+		err      bool
 	}{
 		"satisfied": {
-			mg: check(), objects: []client.Object{secret()}, verdict: "True RulesSatisfied",
+			mg: check(), objects: []client.Object{secret()}, decision: "True RulesSatisfied",
 			want: map[xpv2.ConditionType]string{
 				exists: "True RulesSatisfied", val: "True RulesSatisfied", es: "True NotConfigured", wl: "True NotConfigured", rot: "True NotConfigured",
 			},
 		},
 		"no Secret": {
-			mg: check(), verdict: "False SecretNotFound",
+			mg: check(), decision: "False SecretNotFound",
 			want: map[xpv2.ConditionType]string{exists: "False SecretNotFound", val: "Unknown SecretNotFound"},
 		},
 		"Secret forbidden": {
 			mg: check(), objects: []client.Object{secret()}, fail: forbidden("Secret"),
-			verdict: "Unknown SecretAccessDenied", want: map[xpv2.ConditionType]string{exists: "Unknown SecretAccessDenied"},
+			decision: "Unknown SecretAccessDenied", want: map[xpv2.ConditionType]string{exists: "Unknown SecretAccessDenied"},
 		},
 		"Secret unreadable": {
 			mg: check(), objects: []client.Object{secret()}, err: true,
-			fail:    timeout("Secret"),
-			verdict: "Unknown Unknown", want: map[xpv2.ConditionType]string{exists: "Unknown Unknown", val: "Unknown Unknown"},
+			fail:     timeout("Secret"),
+			decision: "Unknown Unknown", want: map[xpv2.ConditionType]string{exists: "Unknown Unknown", val: "Unknown Unknown"},
 		},
 		"missing key": {
 			mg: check(func(c *v1alpha1.SecretCheck) {
 				c.Spec.ForProvider.RequiredKeys = append(c.Spec.ForProvider.RequiredKeys, v1alpha1.KeyRule{Name: "username"})
-			}), objects: []client.Object{secret()}, verdict: "False MissingRequiredKey", want: map[xpv2.ConditionType]string{exists: "True RulesSatisfied", val: "False MissingRequiredKey"},
+			}), objects: []client.Object{secret()}, decision: "False MissingRequiredKey", want: map[xpv2.ConditionType]string{exists: "True RulesSatisfied",
+				val: "False MissingRequiredKey"},
 		},
 		"invalid pattern": {
 			mg: check(func(c *v1alpha1.SecretCheck) {
 				c.Spec.ForProvider.RequiredKeys[0].Pattern = "("
-			}), objects: []client.Object{secret()}, verdict: "False InvalidSpec", want: map[xpv2.ConditionType]string{val: "Unknown InvalidSpec"},
+			}), objects: []client.Object{secret()}, decision: "False InvalidSpec", want: map[xpv2.ConditionType]string{val: "Unknown InvalidSpec"},
 		},
 		"injection of envFrom is not supported": {
 			mg: check(func(c *v1alpha1.SecretCheck) {
 				c.Spec.ForProvider.Injection = &v1alpha1.Injection{Mode: "EnvFrom"}
-			}), objects: []client.Object{secret()}, verdict: "False FeatureNotEnabled",
+			}), objects: []client.Object{secret()}, decision: "False FeatureNotEnabled",
 		},
 		"ExternalSecret": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject()},
-			verdict: "True RulesSatisfied", want: map[xpv2.ConditionType]string{es: "True RulesSatisfied"},
+			decision: "True RulesSatisfied", want: map[xpv2.ConditionType]string{es: "True RulesSatisfied"},
 		},
 		"ExternalSecret without status": {
-			mg:      check(withES),
-			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { delete(o, "status") })},
-			verdict: "False ExternalSecretNotReady", want: map[xpv2.ConditionType]string{val: "True RulesSatisfied"},
+			mg:       check(withES),
+			objects:  []client.Object{owned, externalSecretObject(func(o map[string]any) { delete(o, "status") })},
+			decision: "False ExternalSecretNotReady", want: map[xpv2.ConditionType]string{val: "True RulesSatisfied"},
 		},
 		"ExternalSecret ready for an old generation": {
-			mg:      check(withES),
-			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { o["metadata"].(map[string]any)["generation"] = int64(3) })},
-			verdict: "False ExternalSecretNotReady",
+			mg:       check(withES),
+			objects:  []client.Object{owned, externalSecretObject(func(o map[string]any) { o["metadata"].(map[string]any)["generation"] = int64(3) })},
+			decision: "False ExternalSecretNotReady",
 		},
 		"ExternalSecret with another target": {
-			mg:      check(withES),
-			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { delete(o["spec"].(map[string]any), "target") })},
-			verdict: "False ExternalSecretTargetMismatch",
+			mg:       check(withES),
+			objects:  []client.Object{owned, externalSecretObject(func(o map[string]any) { delete(o["spec"].(map[string]any), "target") })},
+			decision: "False ExternalSecretTargetMismatch",
 		},
 		"ExternalSecret is not the owner": {
 			mg: check(withES), objects: []client.Object{secret(), externalSecretObject()},
-			verdict: "False ExternalSecretNotOwner",
+			decision: "False ExternalSecretNotOwner",
 		},
 		"two ExternalSecrets": {
-			mg:      check(withES),
-			objects: []client.Object{owned, externalSecretObject(), externalSecretObject(func(o map[string]any) { o["metadata"].(map[string]any)["name"] = "other" })},
-			verdict: "False ExternalSecretTargetContested",
+			mg:       check(withES),
+			objects:  []client.Object{owned, externalSecretObject(), externalSecretObject(func(o map[string]any) { o["metadata"].(map[string]any)["name"] = "other" })},
+			decision: "False ExternalSecretTargetContested",
 		},
 		"another ExternalSecret writes a ConfigMap": {
-			mg:      check(withES),
-			objects: []client.Object{owned, externalSecretObject(), externalSecretObject(writing("ConfigMap"), func(o map[string]any) { o["metadata"].(map[string]any)["name"] = "other" })},
-			verdict: "True RulesSatisfied",
+			mg: check(withES),
+			objects: []client.Object{owned, externalSecretObject(),
+				externalSecretObject(writing("ConfigMap"), func(o map[string]any) { o["metadata"].(map[string]any)["name"] = "other" })},
+			decision: "True RulesSatisfied",
 		},
 		"ExternalSecret writes a ConfigMap": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject(writing("ConfigMap"))},
-			verdict: "False ExternalSecretTargetMismatch",
+			decision: "False ExternalSecretTargetMismatch",
 		},
 		"ExternalSecret with a manifest for a Secret": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject(writing("Secret"))},
-			verdict: "True RulesSatisfied",
+			decision: "True RulesSatisfied",
 		},
 		"ExternalSecret ready, Secret deleted": {
 			mg: check(withES), objects: []client.Object{externalSecretObject()},
-			verdict: "False SecretNotFound", want: map[xpv2.ConditionType]string{exists: "False SecretNotFound"},
+			decision: "False SecretNotFound", want: map[xpv2.ConditionType]string{exists: "False SecretNotFound"},
 		},
 		"ExternalSecret with another schema": {
-			mg:      check(withES),
-			objects: []client.Object{owned, externalSecretObject(func(o map[string]any) { o["status"] = map[string]any{"conditions": "all is well"} })},
-			verdict: "False UnsupportedExternalSecretSchema",
+			mg:       check(withES),
+			objects:  []client.Object{owned, externalSecretObject(func(o map[string]any) { o["status"] = map[string]any{"conditions": "all is well"} })},
+			decision: "False UnsupportedExternalSecretSchema",
 		},
 		"no ExternalSecret": {
-			mg: check(withES), objects: []client.Object{owned}, verdict: "False ExternalSecretNotFound",
+			mg: check(withES), objects: []client.Object{owned}, decision: "False ExternalSecretNotFound",
 		},
 		"External Secrets not installed": {
-			mg: check(withES), objects: []client.Object{owned}, verdict: "Unknown ExternalSecretAPINotAvailable",
+			mg: check(withES), objects: []client.Object{owned}, decision: "Unknown ExternalSecretAPINotAvailable",
 			fail: func(k string) error {
 				if k == kindExternalSecret+"List" {
 					return noKind
@@ -188,41 +192,41 @@ func TestObserve(t *testing.T) {
 		},
 		"ExternalSecrets forbidden": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject()},
-			fail: forbidden(kindExternalSecret + "List"), verdict: "Unknown ExternalSecretAccessDenied",
+			fail: forbidden(kindExternalSecret + "List"), decision: "Unknown ExternalSecretAccessDenied",
 		},
 		"ExternalSecrets unreadable": {
 			mg: check(withES), objects: []client.Object{owned, externalSecretObject()},
-			fail: timeout(kindExternalSecret + "List"), verdict: "Unknown ExternalSecretReadFailed", want: map[xpv2.ConditionType]string{val: "True RulesSatisfied"},
+			fail: timeout(kindExternalSecret + "List"), decision: "Unknown ExternalSecretReadFailed", want: map[xpv2.ConditionType]string{val: "True RulesSatisfied"},
 		},
 		"violation counts more than unreadable ExternalSecrets": {
 			mg: check(withES, func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys[0].Name = "username" }), objects: []client.Object{owned},
-			fail: forbidden(kindExternalSecret + "List"), verdict: "False MissingRequiredKey",
+			fail: forbidden(kindExternalSecret + "List"), decision: "False MissingRequiredKey",
 		},
 		"missing ExternalSecret is not required": {
 			mg: check(withES, unwanted), objects: []client.Object{secret()},
-			verdict: "True RulesSatisfied", want: map[xpv2.ConditionType]string{es: "False ExternalSecretNotFound"},
+			decision: "True RulesSatisfied", want: map[xpv2.ConditionType]string{es: "False ExternalSecretNotFound"},
 		},
 		"workload": {
 			mg: check(withWorkload), objects: []client.Object{secret(), deployment(envOf("orders-db"))},
-			verdict: "True RulesSatisfied", want: map[xpv2.ConditionType]string{wl: "True RulesSatisfied"},
+			decision: "True RulesSatisfied", want: map[xpv2.ConditionType]string{wl: "True RulesSatisfied"},
 		},
 		"workload with another Secret": {
 			mg: check(withWorkload), objects: []client.Object{secret(), deployment(envOf("orders-db-old"))},
-			verdict: "False EnvConflict", want: map[xpv2.ConditionType]string{wl: "False EnvConflict"},
+			decision: "False EnvConflict", want: map[xpv2.ConditionType]string{wl: "False EnvConflict"},
 		},
 		"workload with an inline value": {
 			mg:      check(withWorkload),
-			objects: []client.Object{secret(), deployment(corev1.EnvVar{Name: "password", Value: sentinel})}, verdict: "False EnvConflict",
+			objects: []client.Object{secret(), deployment(corev1.EnvVar{Name: "password", Value: sentinel})}, decision: "False EnvConflict",
 		},
-		"no workload": {mg: check(withWorkload), objects: []client.Object{secret()}, verdict: "False WorkloadNotFound"},
+		"no workload": {mg: check(withWorkload), objects: []client.Object{secret()}, decision: "False WorkloadNotFound"},
 		"workload forbidden": {
 			mg: check(withWorkload), objects: []client.Object{secret(), deployment()},
-			fail: forbidden("Deployment"), verdict: "Unknown WorkloadAccessDenied",
+			fail: forbidden("Deployment"), decision: "Unknown WorkloadAccessDenied",
 		},
-		"recent rotation":             {mg: check(withAge), objects: []client.Object{rotated(noon.Add(-time.Hour))}, verdict: "True RulesSatisfied"},
-		"Secret too old":              {mg: check(withAge), objects: []client.Object{rotated(noon.Add(-25 * time.Hour))}, verdict: "False SecretTooOld"},
-		"no rotation time":            {mg: check(withAge), objects: []client.Object{secret()}, verdict: "False RotationTimestampMissing"},
-		"rotation time in the future": {mg: check(withAge), objects: []client.Object{rotated(noon.Add(time.Hour))}, verdict: "False RotationTimestampInFuture"},
+		"recent rotation":             {mg: check(withAge), objects: []client.Object{rotated(noon.Add(-time.Hour))}, decision: "True RulesSatisfied"},
+		"Secret too old":              {mg: check(withAge), objects: []client.Object{rotated(noon.Add(-25 * time.Hour))}, decision: "False SecretTooOld"},
+		"no rotation time":            {mg: check(withAge), objects: []client.Object{secret()}, decision: "False RotationTimestampMissing"},
+		"rotation time in the future": {mg: check(withAge), objects: []client.Object{rotated(noon.Add(time.Hour))}, decision: "False RotationTimestampInFuture"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -232,15 +236,15 @@ func TestObserve(t *testing.T) {
 				t.Fatalf("Observe(...): got error %v, want an error: %t", err, tc.err)
 			}
 			got := map[xpv2.ConditionType]string{v1alpha1.TypeSatisfied: conditionOf(tc.mg, v1alpha1.TypeSatisfied)}
-			want := map[xpv2.ConditionType]string{v1alpha1.TypeSatisfied: tc.verdict}
+			want := map[xpv2.ConditionType]string{v1alpha1.TypeSatisfied: tc.decision}
 			for ct, w := range tc.want {
 				want[ct], got[ct] = w, conditionOf(tc.mg, ct)
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("conditions: -want, +got:\n%s", diff)
 			}
-			if ready := tc.mg.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue; ready != (tc.verdict == "True RulesSatisfied") {
-				t.Errorf("Ready is %t, Satisfied is %s", ready, tc.verdict)
+			if ready := tc.mg.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue; ready != (tc.decision == "True RulesSatisfied") {
+				t.Errorf("Ready is %t, Satisfied is %s", ready, tc.decision)
 			}
 			for _, c := range tc.mg.Status.Conditions {
 				if c.Status != corev1.ConditionTrue && c.Message == "" {
@@ -257,12 +261,12 @@ func TestObserve(t *testing.T) {
 	}
 }
 
-// TestDeadlines verifies that a SecretCheck is polled when its verdict changes by itself.
+// TestDeadlines verifies that a SecretCheck is polled when its decision changes by itself.
 func TestDeadlines(t *testing.T) {
 	age := "24h"
 	mg := check(func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.Rotation = &v1alpha1.RotationPolicy{MaxAge: &age} })
 	b := newFixture(t, secret(func(s *corev1.Secret) {
-		s.Annotations = map[string]string{declared.RotatedAt: noon.Add(-24*time.Hour + 30*time.Second).Format(time.RFC3339)}
+		s.Annotations = map[string]string{contract.DefaultRotatedAtAnnotation: noon.Add(-24*time.Hour + 30*time.Second).Format(time.RFC3339)}
 	}))
 	if err := b.observe(t, mg); err != nil {
 		t.Fatal(err)

@@ -35,6 +35,13 @@ func byExternalSecret(o client.Object) client.MatchingFields {
 	return client.MatchingFields{index.SecretCheckByExternalSecret: o.GetName()}
 }
 
+func byGrant(o client.Object) client.MatchingFields {
+	if g, ok := o.(*v1alpha1.SecretAccessGrant); ok {
+		return client.MatchingFields{index.SecretCheckBySecret: g.Spec.SecretName}
+	}
+	return nil
+}
+
 func byWorkload(kind string) selector {
 	return func(o client.Object) client.MatchingFields {
 		return client.MatchingFields{index.SecretCheckByWorkload: index.WorkloadKey(kind, o.GetName())}
@@ -57,60 +64,31 @@ func checksOf(kube client.Reader, fields selector) handler.MapFunc {
 	}
 }
 
-// watchWorkloads reconciles SecretChecks when the spec of a workload or its approval of a contract
-// changes. The cache does not have the other annotations.
-func watchWorkloads(mgr ctrl.Manager) func(*builder.Builder) {
+// watch reconciles SecretChecks when their workloads, ExternalSecrets or SecretAccessGrants change.
+func (c *connector) watch(mgr ctrl.Manager, b *builder.Builder) {
+	enqueue := func(s selector) handler.EventHandler {
+		return handler.EnqueueRequestsFromMapFunc(checksOf(mgr.GetClient(), s))
+	}
+	b.Watches(&v1alpha1.SecretAccessGrant{}, enqueue(byGrant))
+
+	// Of the annotations of a workload, the cache has only the approvals.
 	changed := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
-	return func(b *builder.Builder) {
-		for kind, newObject := range workloadObjects {
-			h := handler.EnqueueRequestsFromMapFunc(checksOf(mgr.GetClient(), byWorkload(kind)))
-			if kind == argoRollout.Kind {
-				b.WatchesRawSource(whenServed(mgr, argoRollout, h, changed))
-				continue
-			}
-			b.WatchesMetadata(newObject(), h, builder.WithPredicates(changed))
+	for kind, newObject := range workloadObjects {
+		if kind == argoRollout.Kind {
+			b.WatchesRawSource(whenServed(mgr, argoRollout, enqueue(byWorkload(kind)), changed))
+			continue
 		}
+		b.WatchesMetadata(newObject(), enqueue(byWorkload(kind)), builder.WithPredicates(changed))
 	}
-}
-
-// watchGrants reconciles the SecretChecks of a Secret when a SecretAccessGrant for it changes.
-func watchGrants(kube client.Reader) func(*builder.Builder) {
-	byGrant := func(o client.Object) client.MatchingFields {
-		name := ""
-		if g, ok := o.(*v1alpha1.SecretAccessGrant); ok {
-			name = g.Spec.SecretName
-		}
-		return client.MatchingFields{index.SecretCheckBySecret: name}
+	// If another ExternalSecret writes the same Secret, the watch for Secrets notices it.
+	for _, v := range c.versions {
+		b.WatchesRawSource(whenServed(mgr, schema.FromAPIVersionAndKind(v, kindExternalSecret), enqueue(byExternalSecret)))
 	}
-	return func(b *builder.Builder) {
-		b.Watches(&v1alpha1.SecretAccessGrant{}, handler.EnqueueRequestsFromMapFunc(checksOf(kube, byGrant)))
-	}
-}
-
-// watchDeletions forgets the data of Secrets whose SecretCheck was deleted.
-func watchDeletions(t *changeTracker) func(*builder.Builder) {
-	return func(b *builder.Builder) {
-		b.Watches(&v1alpha1.SecretCheck{}, handler.Funcs{
-			DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-				t.forget(e.Object.GetUID())
-			},
-		})
-	}
-}
-
-// watchExternalSecrets reconciles SecretChecks when their ExternalSecret changes. If another
-// ExternalSecret writes the same Secret, the watch for Secrets notices it.
-func watchExternalSecrets(mgr ctrl.Manager, versions []string) func(*builder.Builder) {
-	h := handler.EnqueueRequestsFromMapFunc(checksOf(mgr.GetClient(), byExternalSecret))
-	return func(b *builder.Builder) {
-		for _, v := range versions {
-			gv, err := schema.ParseGroupVersion(v)
-			if err != nil {
-				continue // SecretChecks cannot refer to it either.
-			}
-			b.WatchesRawSource(whenServed(mgr, gv.WithKind(kindExternalSecret), h))
-		}
-	}
+	b.Watches(&v1alpha1.SecretCheck{}, handler.Funcs{
+		DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+			c.changes.forget(e.Object.GetUID())
+		},
+	})
 }
 
 // whenServed watches the metadata of a kind that can be installed later than the provider. The watch

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
 	"github.com/ryuvia/provider-terdut/internal/contract/consume"
@@ -19,27 +21,30 @@ func decideWorkloads(spec contract.Spec, f facts) ([]v1alpha1.WorkloadStatus, co
 	var statuses []v1alpha1.WorkloadStatus
 	var conditions []condition
 	for _, w := range f.workloads {
-		s := v1alpha1.WorkloadStatus{APIVersion: w.APIVersion, Kind: w.Kind, Name: w.Name}
-		c := condition{}
-		if w.err != nil {
-			c = unreadableWorkload(w.err)
-		} else {
-			target := consume.Target{
-				Secret: spec.Secret, Rules: spec.Rules, Containers: w.Containers,
-				IncludeInitContainers: w.IncludeInitContainers, Consumption: w.Consumption,
-			}
-			if f.secret != nil {
-				target.DataKeys = slices.AppendSeq([]string{}, maps.Keys(f.secret.Data))
-			}
-			r := consume.Check(w.template, target)
-			c = outcome(r.Reason)
-			reportConsumption(&s, r)
-			reportUses(&s, consume.Uses(&w.template.Spec, target))
-		}
-		s.Reason = c.reason.String()
+		s, c := checkWorkload(spec, w, f.secret)
+		s.APIVersion, s.Kind, s.Name, s.Reason = w.APIVersion, w.Kind, w.Name, c.reason
 		statuses, conditions = append(statuses, s), append(conditions, c)
 	}
 	return statuses, combine(conditions)
+}
+
+func checkWorkload(spec contract.Spec, w workload, secret *corev1.Secret) (v1alpha1.WorkloadStatus, condition) {
+	if w.err != nil {
+		return v1alpha1.WorkloadStatus{}, unreadableWorkload(w.err)
+	}
+	target := consume.Target{
+		Secret: spec.Secret, Rules: spec.Rules, Containers: w.Containers,
+		IncludeInitContainers: w.IncludeInitContainers, Consumption: w.Consumption,
+	}
+	if secret != nil {
+		target.DataKeys = slices.AppendSeq([]string{}, maps.Keys(secret.Data))
+	}
+	s, uses := consume.Check(w.template, target), consume.Uses(&w.template.Spec, target)
+	s.Findings = s.Findings[:min(len(s.Findings), maxWorkloadFindings)]
+	// Uses with possible mistakes are first, because the list is limited.
+	slices.SortStableFunc(uses, func(a, b consume.Use) int { return cmp.Compare(min(len(b.Reasons), 1), min(len(a.Reasons), 1)) })
+	s.Uses, s.UseCount = uses[:min(len(uses), maxWorkloadFindings)], int32(len(uses))
+	return s, outcome(s.Reason)
 }
 
 // statusOf returns the status of a workload, or nil.
@@ -60,24 +65,4 @@ func unreadableWorkload(err error) condition {
 		return outcome(contract.ReasonWorkloadNotFound)
 	}
 	return unknown(contract.ReasonWorkloadReadFailed)
-}
-
-func reportConsumption(s *v1alpha1.WorkloadStatus, r consume.Result) {
-	s.Configured, s.Containers, s.FindingCount = r.Configured, r.Containers, int32(r.FindingCount)
-	for _, f := range r.Findings[:min(len(r.Findings), maxWorkloadFindings)] {
-		s.Findings = append(s.Findings, v1alpha1.WorkloadFinding{Path: f.Path, Reason: f.Reason.String()})
-	}
-}
-
-// reportUses lists uses with possible mistakes first, because the list is limited.
-func reportUses(s *v1alpha1.WorkloadStatus, uses []consume.Use) {
-	s.UseCount = int32(len(uses))
-	slices.SortStableFunc(uses, func(a, b consume.Use) int { return cmp.Compare(min(len(b.Reasons), 1), min(len(a.Reasons), 1)) })
-	for _, u := range uses[:min(len(uses), maxWorkloadFindings)] {
-		use := v1alpha1.WorkloadUse{Path: u.Path, Form: string(u.Form), NeedsRestart: u.NeedsRestart}
-		for _, r := range u.Reasons {
-			use.Reasons = append(use.Reasons, r.String())
-		}
-		s.Uses = append(s.Uses, use)
-	}
 }

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
 // ofDeployment adds a reference to Deployment api.
@@ -38,7 +39,7 @@ func TestFindingsAreCounted(t *testing.T) {
 }
 
 // TestUsesAreReported verifies that the status lists how a workload uses the Secret, with possible
-// mistakes, and that this does not change the verdict.
+// mistakes, and that this does not change the decision.
 func TestUsesAreReported(t *testing.T) {
 	yes := true
 	d := deployment(envOf("orders-db"))
@@ -59,9 +60,9 @@ func TestUsesAreReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []v1alpha1.WorkloadUse{
-		{Path: "containers[api].volumeMounts[0]", Form: "SubPath", NeedsRestart: true, Reasons: []string{"KeyNotFound"}},
-		{Path: "initContainers[init].envFrom[0]", Form: "EnvFrom", NeedsRestart: true, Reasons: []string{"KeyNotPortable"}},
-		{Path: "volumes[files].secret", Form: "Volume", Reasons: []string{"KeyNotFound", "KeyNotProjected", "OptionalReferenceNotAllowed"}},
+		{Path: "containers[api].volumeMounts[0]", Form: "SubPath", NeedsRestart: true, Reasons: []contract.Reason{"KeyNotFound"}},
+		{Path: "initContainers[init].envFrom[0]", Form: "EnvFrom", NeedsRestart: true, Reasons: []contract.Reason{"KeyNotPortable"}},
+		{Path: "volumes[files].secret", Form: "Volume", Reasons: []contract.Reason{"KeyNotFound", "KeyNotProjected", "OptionalReferenceNotAllowed"}},
 		{Path: "containers[api].env[password]", Form: "Env", NeedsRestart: true},
 		{Path: "imagePullSecrets[0]", Form: "ImagePullSecret"},
 	}

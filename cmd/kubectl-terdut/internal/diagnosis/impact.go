@@ -1,18 +1,19 @@
-package cli
+package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 )
 
-// An Impact is whether applications are affected by a problem.
+// An impact is whether applications are affected by a problem.
 type impact string
 
 const (
@@ -26,48 +27,40 @@ var serverProblems = []string{
 	string(postgresqlv1alpha1.ReasonInstanceUnreachable), string(postgresqlv1alpha1.ReasonTooManyConnections), string(postgresqlv1alpha1.ReasonReadOnly),
 }
 
-// impact returns whether applications work, and a sentence about it. It is empty for objects that
+// impactOf returns whether applications work, and a sentence about it. It is empty for objects that
 // applications do not use.
-func (o *object) impact(p problem) (impact, string) {
+func impactOf(o *objects.Object, p problem) (impact, string) {
 	switch o.GetKind() {
 	case "Tenant", "PGDatabase":
-		return o.loginImpact(p)
+		return loginImpact(o, p)
 	case "TerdutServer":
-		return o.serverImpact()
+		return serverImpact(o)
 	case "TerdutTeam", "Integration":
-		return o.alertImpact()
+		return alertImpact(o)
 	case "SecretContract":
-		if o.isReady() {
+		if o.IsReady() {
 			return "", ""
 		}
-		return impactUnknown, fmt.Sprintf("Running Pods keep the values that they started with. New Pods that use Secret %q may fail.", o.secret())
+		return impactUnknown, fmt.Sprintf("Running Pods keep the values that they started with. New Pods that use Secret %q may fail.", secretOf(o))
 	}
 	return "", ""
 }
 
-// secret returns the name of the Secret that the object delivers or checks.
-func (o *object) secret() string {
-	for _, path := range [][]string{{"status", "secretRef", "name"}, {"spec", "secretRef", "name"}, {"spec", "forProvider", "loginCheck", "secretRef", "name"}} {
-		if s := o.text(path...); s != "" {
-			return s
-		}
-	}
-	return ""
+// secretOf returns the name of the Secret that the object delivers or checks.
+func secretOf(o *objects.Object) string {
+	return cmp.Or(o.Text("status", "secretRef", "name"), o.Text("spec", "secretRef", "name"), o.Text("spec", "forProvider", "loginCheck", "secretRef", "name"))
 }
 
-// notAffected begins the sentence about applications that work.
-const notAffected = "Applications are not affected: "
-
 // loginImpact reports whether the delivered login works.
-func (o *object) loginImpact(p problem) (impact, string) {
-	secret := o.secret()
+func loginImpact(o *objects.Object, p problem) (impact, string) {
+	secret := secretOf(o)
 	if secret == "" {
 		return "", ""
 	}
-	login, db := o.condition(v1alpha1.TypeLoginVerified), o.find(postgresqlv1alpha1.PGDatabaseKind)
+	login, db := o.Condition(v1alpha1.TypeLoginVerified), o.Find(postgresqlv1alpha1.PGDatabaseKind)
 	// The provider does not verify the login while it does not run, cannot reconcile the object, or
 	// does not know whether the server is the right one.
-	unverified := p.object.GetKind() == "Provider" || db != nil && db.condition(typeSynced).Status == metav1.ConditionFalse ||
+	unverified := p.object.GetKind() == "Provider" || db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse ||
 		slices.Contains([]string{string(postgresqlv1alpha1.ReasonIdentityChanged), string(postgresqlv1alpha1.ReasonRestoredCopy)}, p.Reason)
 	switch {
 	case p.Reason == string(postgresqlv1alpha1.ReasonDataLost) && p.object.GetKind() == postgresqlv1alpha1.PGDatabaseKind:
@@ -77,20 +70,19 @@ func (o *object) loginImpact(p problem) (impact, string) {
 	case login.Status == metav1.ConditionTrue && slices.Contains(serverProblems, p.Reason):
 		return impactUnknown, fmt.Sprintf("Applications are probably affected too. The last login with Secret %q succeeded, but was before this problem.", secret)
 	case login.Status == metav1.ConditionTrue && !unverified:
-		return impactNone, fmt.Sprintf(notAffected+"the login in Secret %q works.", secret)
-	case login.Status != metav1.ConditionTrue && db != nil && db.text("status", "atProvider", "loginVerifiedTime") == "":
+		return impactNone, "Applications are not affected: " + loginWorks(secret)
+	case login.Status != metav1.ConditionTrue && db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == "":
 		return impactFailing, fmt.Sprintf("Applications that need Secret %q cannot start yet: no login with it has succeeded.", secret)
 	}
 	return impactUnknown, fmt.Sprintf("Applications may be affected: the login in Secret %q cannot be verified now.", secret)
 }
 
 // serverImpact reports whether an on-call server receives alerts.
-func (o *object) serverImpact() (impact, string) {
-	server := o.condition(v1alpha1.TypeServerReady)
+func serverImpact(o *objects.Object) (impact, string) {
+	server := o.Condition(v1alpha1.TypeServerReady)
 	available := server.Status == metav1.ConditionTrue
-	if d := o.find("Deployment"); d != nil {
-		n, _, _ := unstructured.NestedInt64(d.Object, "status", "availableReplicas")
-		available = n > 0
+	if d := o.Find("Deployment"); d != nil {
+		available = objects.Field[int64](d, "status", "availableReplicas") > 0
 	}
 	switch {
 	case !available:
@@ -102,15 +94,17 @@ func (o *object) serverImpact() (impact, string) {
 }
 
 // alertImpact reports whether the webhooks of a team accept alerts.
-func (o *object) alertImpact() (impact, string) {
-	integrations := o.all(oncallv1alpha1.IntegrationKind)
+func alertImpact(o *objects.Object) (impact, string) {
+	integrations := o.All(oncallv1alpha1.IntegrationKind)
 	if len(integrations) == 0 {
 		return "", ""
 	}
 	for _, i := range integrations {
-		if !i.isReady() {
+		if !i.IsReady() {
 			return impactUnknown, fmt.Sprintf("The webhook of Integration %q is not ready, so alerts may not arrive.", i.GetName())
 		}
 	}
 	return impactNone, "Alerts arrive: all webhooks are ready."
 }
+
+func loginWorks(secret string) string { return fmt.Sprintf("the login in Secret %q works.", secret) }

@@ -13,18 +13,18 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/client-go/openapi3"
 	"k8s.io/kube-openapi/pkg/validation/spec"
-	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
-	"sigs.k8s.io/structured-merge-diff/v6/merge"
-	"sigs.k8s.io/structured-merge-diff/v6/typed"
+
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 )
 
 // A merger computes the result of a server-side apply. A dry run on the API server would need the
-// right to change the objects, and would reject fields that only the new version has.
+// permission to change the objects, and would reject fields that only the new version has.
 type merger struct {
 	schemas openapi3.Root
 
@@ -40,59 +40,34 @@ type apiVersion struct {
 
 // apply returns the fields that change when a manager applies an object. The manager's name can have
 // a suffix.
-func (m *merger) apply(live, want *unstructured.Unstructured, manager, subresource string) ([]fieldChange, error) {
+func (m *merger) apply(live, want *objects.Object, manager, subresource string) ([]fieldChange, error) {
 	gvk := live.GroupVersionKind()
-	failed := func(err error) ([]fieldChange, error) {
-		return nil, fmt.Errorf("cannot compare %s %q: %w", gvk.Kind, live.GetName(), err)
-	}
 	api, err := m.version(gvk.GroupVersion())
 	if err != nil {
-		return failed(err)
+		return nil, err
 	}
-	managers, applier := fieldpath.ManagedFields{}, manager
 	for _, e := range live.GetManagedFields() {
-		set := &fieldpath.Set{}
-		if e.FieldsV1 == nil {
-			continue
+		if e.Operation == metav1.ManagedFieldsOperationApply && e.Subresource == subresource && strings.HasPrefix(e.Manager, manager) {
+			manager = e.Manager
 		}
-		if err := set.FromJSON(e.FieldsV1.GetRawReader()); err != nil {
-			return failed(err)
-		}
-		name := strings.Join([]string{e.Manager, string(e.Operation), e.Subresource}, "|")
-		applied := e.Operation == metav1.ManagedFieldsOperationApply
-		if applied && e.Subresource == subresource && strings.HasPrefix(e.Manager, manager) {
-			applier = name
-		}
-		managers[name] = fieldpath.NewVersionedSet(set, fieldpath.APIVersion(e.APIVersion), applied)
 	}
-	live = live.DeepCopy()
-	live.SetManagedFields(nil)
-	before, err := api.ObjectToTyped(live)
+	scheme := runtime.NewScheme()
+	scheme.AddKnownTypeWithName(gvk, &unstructured.Unstructured{})
+	fieldManager, err := managedfields.NewDefaultCRDFieldManager(api.TypeConverter, scheme, scheme, scheme, gvk, gvk.GroupVersion(), subresource, nil)
 	if err != nil {
-		return failed(err)
+		return nil, fmt.Errorf("cannot compare %s: %w", live.Title(), err)
 	}
-	config, err := api.ObjectToTyped(want)
-	if err != nil {
-		return failed(err)
+	result, err := fieldManager.Apply(live.DeepCopy(), want.DeepCopy(), manager, true)
+	after, ok := result.(*unstructured.Unstructured)
+	if err != nil || !ok {
+		return nil, fmt.Errorf("cannot compare %s: %w", live.Title(), err)
 	}
-	updater := (&merge.UpdaterBuilder{Converter: sameVersion{}, ReturnInputOnNoop: true}).BuildUpdater()
-	after, _, err := updater.Apply(before, config, fieldpath.APIVersion(live.GetAPIVersion()), managers, applier, true)
-	if err != nil {
-		return failed(err)
-	}
-	result, err := api.TypedToObject(after)
-	if err != nil {
-		return failed(err)
-	}
-	changed, ok := result.(*unstructured.Unstructured)
-	if !ok {
-		return failed(fmt.Errorf("unexpected type %T", result))
-	}
-	changed = changed.DeepCopy() // It shares fields with the other objects.
-	for _, u := range []*unstructured.Unstructured{live, changed} {
+	before := live.DeepCopy()
+	for _, u := range []*unstructured.Unstructured{before, after} {
+		u.SetManagedFields(nil)
 		api.setDefaults(api.schemaOf(gvk), u.Object)
 	}
-	return differences("", live.Object, changed.Object), nil
+	return differences("", before.Object, after.Object), nil
 }
 
 // version returns the schemas of a version, which it reads once.
@@ -108,21 +83,9 @@ func (m *merger) version(gv schema.GroupVersion) (apiVersion, error) {
 	if v.TypeConverter, err = managedfields.NewTypeConverter(v.schemas, true); err != nil {
 		return apiVersion{}, fmt.Errorf("cannot read the schema of %s: %w", gv, err)
 	}
-	if m.versions == nil {
-		m.versions = map[schema.GroupVersion]apiVersion{}
-	}
 	m.versions[gv] = v
 	return v, nil
 }
-
-// sameVersion is the converter for objects whose managers all use the same version.
-type sameVersion struct{}
-
-func (sameVersion) Convert(o *typed.TypedValue, _ fieldpath.APIVersion) (*typed.TypedValue, error) {
-	return o, nil
-}
-
-func (sameVersion) IsMissingVersionError(error) bool { return false }
 
 // schemaOf returns the schema of a kind, or nil.
 func (v apiVersion) schemaOf(gvk schema.GroupVersionKind) *spec.Schema {
@@ -237,22 +200,22 @@ func differences(field string, from, to any) []fieldChange {
 	if equality.Semantic.DeepEqual(from, to) || sameQuantity(field, from, to) {
 		return nil
 	}
-	a, b, ok := parts(from, to)
+	a, b, ok := children(from, to)
 	if !ok {
 		return []fieldChange{newFieldChange(field, from, to)}
 	}
 	all := maps.Clone(a)
 	maps.Copy(all, b)
 	var out []fieldChange
-	for _, part := range slices.Sorted(maps.Keys(all)) {
-		out = append(out, differences(field+part, a[part], b[part])...)
+	for _, child := range slices.Sorted(maps.Keys(all)) {
+		out = append(out, differences(field+child, a[child], b[child])...)
 	}
 	return out
 }
 
-// parts returns the parts of two objects or two lists, by their path. It returns false for other
+// children returns the children of two objects or two lists, by their path. It returns false for other
 // values, and for lists whose items cannot be compared one by one.
-func parts(from, to any) (a, b map[string]any, ok bool) {
+func children(from, to any) (a, b map[string]any, ok bool) {
 	if from, ok := from.(map[string]any); ok {
 		to, ok := to.(map[string]any)
 		return fields(from), fields(to), ok

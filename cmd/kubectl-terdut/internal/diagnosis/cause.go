@@ -1,0 +1,131 @@
+package diagnosis
+
+import (
+	"context"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
+	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
+	"github.com/ryuvia/provider-terdut/internal/reasons"
+)
+
+// A problem is a condition that explains why an object is not Ready.
+type problem struct {
+	object *objects.Object
+	metav1.Condition
+}
+
+var (
+	// waiting are the reasons of steps that wait for something.
+	waiting = append(reasons.Of(reasons.Progressing, reasons.Tables...), "")
+	// indirect are the reasons of problems that another object explains better.
+	indirect = append([]string{
+		string(xpv2.ReasonReconcileError), string(postgresqlv1alpha1.ReasonCredentialNotReady), string(postgresqlv1alpha1.ReasonSecretNotReady),
+		string(postgresqlv1alpha1.ReasonConfigNotReady), string(oncallv1alpha1.ReasonServerNotFound),
+	}, waiting...)
+	// summaries are the conditions that repeat the reason of another one.
+	summaries = []string{v1alpha1.TypeAvailable, string(secretsv1alpha1.TypeSatisfied), objects.Ready}
+)
+
+func (p problem) waits() bool { return slices.Contains(waiting, p.Reason) }
+
+// ownProblem returns the condition of the object itself that explains best why it is not Ready.
+func ownProblem(o *objects.Object) problem {
+	conditions := append([]metav1.Condition{o.Condition(objects.Ready), o.Condition(objects.Synced)}, o.Conditions()...)
+	if o.IsComposite() {
+		// While it is not Synced, its other conditions can be old. The summaries have the most important
+		// problem, and leave out conditions that Ready does not depend on.
+		conditions = []metav1.Condition{o.Condition(objects.Synced)}
+		for _, t := range summaries {
+			conditions = append(conditions, o.Condition(t))
+		}
+	}
+	found := problem{object: o}
+	for _, c := range conditions {
+		if c.Type == "" || c.Status == metav1.ConditionTrue {
+			continue
+		}
+		p := problem{o, c}
+		if !p.waits() {
+			return p
+		}
+		if found.Type == "" {
+			found = p
+		}
+	}
+	return found
+}
+
+// rootCause returns the condition in the tree that explains best why the object is not Ready.
+func rootCause(o *objects.Object) problem {
+	own := ownProblem(o)
+	if o.GetDeletionTimestamp() != nil && own.waits() {
+		own.Reason = string(xpv2.ReasonDeleting)
+	}
+	if own.Type == objects.Synced && o.IsComposite() {
+		return own
+	}
+	// A resource that is in use only waits for the deletion of another one, so it comes last.
+	var causes, inUse []problem
+	for _, composed := range o.Composed {
+		switch p := rootCause(composed); {
+		case composed.IsReady() && composed.GetDeletionTimestamp() == nil, p.waits():
+		case p.Reason == string(postgresqlv1alpha1.ReasonInUse):
+			inUse = append(inUse, p)
+		default:
+			causes = append(causes, p)
+		}
+	}
+	causes = append(causes, inUse...)
+	// The condition of a composite resource is often a copy. Find its source.
+	for _, isSource := range []func(problem) bool{
+		func(p problem) bool { return p.Reason == own.Reason && p.Message == own.Message },
+		func(p problem) bool { return p.Reason == own.Reason },
+		func(problem) bool { return slices.Contains(indirect, own.Reason) },
+	} {
+		if i := slices.IndexFunc(causes, isSource); i >= 0 {
+			return causes[i]
+		}
+	}
+	return own
+}
+
+// specific returns the condition that a summary such as Available repeats, or the condition itself.
+func (p problem) specific() metav1.Condition {
+	for _, c := range p.object.Conditions() {
+		if c.Status != metav1.ConditionTrue && c.Reason == p.Reason && !slices.Contains(summaries, c.Type) {
+			return c
+		}
+	}
+	return p.Condition
+}
+
+// ofConfig returns the problem of the provider config that the object uses. It returns p if the
+// config is healthy, or if the user cannot read it.
+func (p problem) ofConfig(ctx context.Context, kube client.Reader) problem {
+	if config, err := p.object.Config(ctx, kube); err == nil && config.Condition(objects.Healthy).Status == metav1.ConditionFalse {
+		return problem{config, config.Condition(objects.Healthy)}
+	}
+	return p
+}
+
+// ofPackages returns the problem of a package of the product. It returns p if all are healthy, or if
+// the user cannot read them.
+func (p problem) ofPackages(ctx context.Context, kube client.Reader) problem {
+	packages, _ := objects.Packages(ctx, kube)
+	for _, o := range packages {
+		if healthy := o.Condition(objects.Healthy); healthy.Status != metav1.ConditionTrue {
+			healthy.Reason = "UnhealthyPackageRevision" // Crossplane has several reasons with the same remedy.
+			return problem{o, healthy}
+		}
+	}
+	return p
+}

@@ -1,0 +1,192 @@
+// Package diagnosis finds out why an object is not Ready, who is affected, and what to do.
+package diagnosis
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
+	"github.com/ryuvia/provider-terdut/internal/reasons"
+)
+
+// gracePeriod is how long a step can be in progress before it counts as stuck.
+const gracePeriod = 5 * time.Minute
+
+// An Explanation is the result for one object.
+type Explanation struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+	Ready     bool   `json:"ready"`
+	// Reason of the problem. It is empty if there is none.
+	Reason string `json:"reason,omitempty"`
+	// Since is when the object stopped to be Ready, or when its deletion started.
+	Since *metav1.Time `json:"since,omitempty"`
+	// Source is the object that reports the problem.
+	Source  string `json:"source,omitempty"`
+	Message string `json:"message,omitempty"`
+	Meaning string `json:"meaning,omitempty"`
+	// Impact on applications: None, Failing or Unknown.
+	Impact       impact `json:"impact,omitempty"`
+	Applications string `json:"applications,omitempty"`
+	Action       string `json:"action,omitempty"`
+	Command      string `json:"command,omitempty"`
+	URL          string `json:"url,omitempty"`
+
+	object   *objects.Object
+	deleting bool
+	// age is the time since Since.
+	age time.Duration
+}
+
+// Explain explains an object.
+func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now time.Time) *Explanation {
+	x := &Explanation{
+		Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName(),
+		Ready: o.IsReady(), object: o, deleting: o.GetDeletionTimestamp() != nil,
+	}
+	p, found := rootCause(o), true
+	if x.Ready && !x.deleting {
+		p, found = warning(o)
+	}
+	if !found {
+		x.Impact, x.Applications = impactOf(o, problem{object: o})
+		if o.GetKind() == v1alpha1.TenantGroupVersionKind.Kind {
+			x.URL = reasons.Page("troubleshooting.md#an-application-cannot-log-in")
+		}
+		return x
+	}
+	if x.Since = since(o, p); x.Since != nil {
+		x.age = now.Sub(x.Since.Time)
+	}
+	if p = p.ofConfig(ctx, kube); p.waits() && x.age > gracePeriod {
+		p = p.ofPackages(ctx, kube)
+	}
+	x.Reason, x.Source, x.Message = cmp.Or(p.Reason, "NoConditions"), p.object.Title(), p.Message
+	if !x.deleting {
+		x.Impact, x.Applications = impactOf(o, p)
+	}
+	x.advise(p)
+	return x
+}
+
+// warning returns a condition that needs attention although the object is Ready.
+func warning(o *objects.Object) (problem, bool) {
+	for _, t := range []string{v1alpha1.TypeDatabaseCredentialCurrent, v1alpha1.TypeAccessReady, v1alpha1.TypeLoginsReady,
+		string(secretsv1alpha1.TypeWorkloadsCurrent)} {
+		if p := (problem{o, o.Condition(t)}); o.IsComposite() && p.Type != "" && p.Status != metav1.ConditionTrue && !p.waits() {
+			return p, true
+		}
+	}
+	return problem{}, false
+}
+
+// since returns when the object stopped to be Ready, or when its deletion started. It returns nil if
+// that is unknown.
+func since(o *objects.Object, p problem) *metav1.Time {
+	if t := o.GetDeletionTimestamp(); t != nil {
+		return t
+	}
+	for _, c := range []metav1.Condition{o.Condition(objects.Ready), p.Condition} {
+		if c.Status != metav1.ConditionTrue && !c.LastTransitionTime.IsZero() {
+			return &c.LastTransitionTime
+		}
+	}
+	// A Ready object with a new spec stopped to be Ready at an unknown time.
+	if t := o.GetCreationTimestamp(); !t.IsZero() && o.Condition(objects.Ready).Status != metav1.ConditionTrue {
+		return &t
+	}
+	return nil
+}
+
+// advise sets what the problem means and what to do, from the catalogue of reasons.
+func (x *Explanation) advise(p problem) {
+	table := p.object.Reasons()
+	e, ok := table.Find(p.specific().Type, p.Reason)
+	if !ok { // The object is of another product, such as a Deployment.
+		table = x.object.Reasons()
+		e, _ = table.Find(ownProblem(x.object).specific().Type, p.Reason)
+	}
+	if p.Reason == "" {
+		e = reasons.Entry{
+			Meaning: "Crossplane has not processed it yet", Action: "check that Crossplane and the functions run", Command: "kubectl get providers.pkg,functions.pkg",
+		}
+	}
+	x.URL = reasons.Page(cmp.Or(e.Link, "reference/reasons.md#"+table.Anchor()))
+	switch {
+	case x.deleting || !p.waits():
+	case x.age > gracePeriod:
+		x.URL = reasons.Page("troubleshooting.md#everything-waits")
+	default:
+		e.Meaning, e.Action, x.URL = "a step is still in progress", "wait. This usually takes less than a minute", ""
+		e.Command, p.object = "kubectl -n NAMESPACE wait --for=condition=Ready --timeout=5m KIND/NAME", x.object
+	}
+	x.Meaning, x.Action = strings.ReplaceAll(e.Meaning, "`", ""), strings.ReplaceAll(e.Action, "`", "")
+	x.Command = expand(cmp.Or(e.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
+}
+
+// placeholder matches the words of a command that stand for a name.
+var placeholder = regexp.MustCompile(`\b[A-Z]{4,}\b`)
+
+// expand replaces the placeholders in a command. Those without a value stay.
+func expand(command string, root, o *objects.Object) string {
+	if o.GetNamespace() == "" {
+		command = strings.Replace(command, " -n NAMESPACE", "", 1)
+	}
+	values := map[string]string{
+		"NAMESPACE": o.GetNamespace(), "NAME": o.GetName(), "KIND": o.Resource(), "OBJECT": root.Resource() + "/" + root.GetName(), "SECRET": secretOf(root),
+	}
+	return placeholder.ReplaceAllStringFunc(command, func(word string) string {
+		if found := root.Find(word); found != nil {
+			return found.GetName()
+		}
+		return cmp.Or(values[word], word)
+	})
+}
+
+// String returns the explanation for people.
+func (x *Explanation) String() string {
+	name := x.object.Title()
+	if x.Reason == "" {
+		text := name + " is Ready. " + x.Applications
+		if x.Impact == impactNone && x.Kind == v1alpha1.TenantGroupVersionKind.Kind {
+			text = name + " is Ready: " + loginWorks(secretOf(x.object))
+		}
+		if x.URL != "" {
+			text += "\nIf an application cannot log in, see " + x.URL
+		}
+		return strings.TrimSpace(text) + "\n"
+	}
+	state := "is not Ready"
+	switch {
+	case x.deleting:
+		state = "has been in deletion for " + duration.HumanDuration(x.age)
+	case x.Ready:
+		state = "is Ready, but needs attention"
+	case x.Since != nil:
+		state = "has not been Ready for " + duration.HumanDuration(x.age)
+	}
+	b := &strings.Builder{}
+	fmt.Fprintf(b, "%s %s: %s.\n", name, state, cmp.Or(x.Meaning, x.Reason))
+	if x.Applications != "" {
+		fmt.Fprintln(b, x.Applications)
+	}
+	if x.Message != "" {
+		fmt.Fprintf(b, "\n%s reports %s:\n  %s\n", x.Source, x.Reason, x.Message)
+	}
+	fmt.Fprintf(b, "\nNext: %s.\n  %s\n", cmp.Or(x.Action, "read its conditions and events"), x.Command)
+	if x.URL != "" {
+		fmt.Fprintf(b, "  %s\n", x.URL)
+	}
+	return b.String()
+}

@@ -1,0 +1,265 @@
+// Package retained finds and deletes the data that deleted objects left behind.
+package retained
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
+	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+)
+
+// Kinds of items.
+const (
+	KindDatabase = "Database"
+	KindRole     = "Role" // The role of an additional login. Owner roles count as part of their database.
+	KindKVSecret = "KVSecret"
+	KindKey      = "Key"
+)
+
+// An Item is an external resource or key that a deleted object left behind.
+type Item struct {
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	// Owner is namespace/name of the deleted object.
+	Owner string `json:"owner"`
+	// Since is when a database was marked as retained, or when the last version of a KV secret was written.
+	// It is null if it is unknown.
+	Since metav1.Time `json:"since"`
+	// Bytes is nil if the size is unknown.
+	Bytes *int64 `json:"bytes,omitempty"`
+
+	// Remove deletes it. It reports whether a role stays, because it is needed elsewhere. It is nil if
+	// the provider has not marked the data as retained. That it has no object is no proof then: a
+	// restored copy of a cluster does not have the newer objects of the original.
+	Remove func(context.Context) (roleKept bool, err error) `json:"-"`
+}
+
+func (i Item) String() string { return fmt.Sprintf("%s %q", strings.ToLower(i.Kind), i.Name) }
+
+// A Finder lists retained data with the logins of the user.
+type Finder struct {
+	Kube client.Client
+	// Config is the name of the ClusterProviderConfigs.
+	Config            string
+	ProviderNamespace string
+	// Out gets the roles that cannot be dropped, and ErrOut the reasons why a list is Incomplete.
+	Out, ErrOut io.Writer
+	Incomplete  bool
+
+	controlPlane string
+	// existing is nil in a restored copy of a cluster, which lacks the newer objects of the original.
+	existing postgresql.Existing
+}
+
+var errNotRetained = errors.New("it is not retained any more")
+
+// List returns everything that deleted objects of this cluster left behind.
+func (f *Finder) List(ctx context.Context) ([]Item, error) {
+	system, err := objects.Get(ctx, f.Kube, corev1.SchemeGroupVersion.WithKind("Namespace"), "", metav1.NamespaceSystem)
+	if err != nil {
+		return nil, fmt.Errorf("cannot identify the cluster: %w", err)
+	}
+	f.controlPlane, f.existing = string(system.GetUID()), f.existingUIDs
+	config, err := objects.Get(ctx, f.Kube, objects.PostgreSQLConfig, "", f.Config)
+	if err != nil && !objects.IsAbsent(err) {
+		return nil, err
+	}
+	if err == nil && config.Condition(objects.Healthy).Reason == string(postgresqlv1alpha1.ReasonRestoredCopy) {
+		f.skip("This cluster is a restored copy. Data that is not marked as retained is not listed, because the original cluster can use it.")
+		f.existing = nil
+	}
+	found := []Item{}
+	for _, list := range []func(context.Context) ([]Item, error){f.databases, f.kvSecrets, f.keys} {
+		l, err := list(ctx)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, l...)
+	}
+	return found, nil
+}
+
+func (f *Finder) skip(why string) {
+	f.Incomplete = true
+	_, _ = fmt.Fprintln(f.ErrOut, why)
+}
+
+// existingUIDs returns the UIDs of all objects that own databases and KV secrets, or act for their owners.
+func (f *Finder) existingUIDs(ctx context.Context) (map[string]bool, error) {
+	uids := map[string]bool{}
+	for _, gvk := range []schema.GroupVersionKind{
+		v1alpha1.TenantGroupVersionKind, v1alpha1.SecretContractGroupVersionKind,
+		postgresqlv1alpha1.PGDatabaseGroupVersionKind, postgresqlv1alpha1.PGLoginGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind,
+	} {
+		found, err := objects.List(ctx, f.Kube, gvk)
+		// The managed resources also work without the kinds of composite resources.
+		if optional := meta.IsNoMatchError(err) && gvk.Group == v1alpha1.SchemeGroupVersion.Group; err != nil && !optional {
+			return nil, err
+		}
+		for _, o := range found {
+			uids[string(o.GetUID())] = true
+			if owner := metav1.GetControllerOf(o); owner != nil {
+				uids[string(owner.UID)] = true // It can be a composite resource of another kind.
+			}
+		}
+	}
+	return uids, nil
+}
+
+func (f *Finder) databases(ctx context.Context) ([]Item, error) {
+	i, err := f.postgres(ctx)
+	if err != nil || i == nil {
+		return nil, err
+	}
+	defer i.Close() // Remove can still use it.
+	retained, err := i.Retained(ctx, f.controlPlane, f.existing)
+	if err != nil {
+		return nil, fmt.Errorf("cannot list retained databases: %w", err)
+	}
+	out := make([]Item, 0, len(retained))
+	for _, r := range retained {
+		l := Item{Kind: KindDatabase, Name: r.Database, Owner: r.Owner.Namespace + "/" + r.Owner.Name, Since: metav1.NewTime(r.Since)}
+		if r.Database == "" {
+			l.Kind, l.Name = KindRole, r.Role
+		}
+		if r.Size >= 0 {
+			l.Bytes = &r.Size
+		}
+		if !r.Since.IsZero() {
+			l.Remove = func(ctx context.Context) (bool, error) { return f.drop(ctx, i, r) }
+		}
+		out = append(out, l)
+	}
+	return out, nil
+}
+
+// drop drops a retained database and its roles.
+func (f *Finder) drop(ctx context.Context, i *postgresql.Instance, r postgresql.RetainedDatabase) (roleKept bool, err error) {
+	// The owner can have taken it back in the meantime, with a new managed resource.
+	same := func(now postgresql.RetainedDatabase) bool { return now.Names == r.Names && now.Owner == r.Owner }
+	if now, err := i.Retained(ctx, f.controlPlane, nil); err != nil || !slices.ContainsFunc(now, same) {
+		return false, cmp.Or(err, errNotRetained)
+	}
+	reservation := postgresql.Reservation{Names: postgresql.Names{Database: cmp.Or(r.Database, r.Role), Role: r.Role, Second: r.Second}, Owner: r.Owner}
+	if r.Database != "" {
+		if err := i.DropDatabase(ctx, reservation, false); err != nil {
+			return false, err
+		}
+	}
+	for _, role := range []postgresql.Reservation{reservation.SecondLogin(), reservation} {
+		if role.Role == "" {
+			continue
+		}
+		kept, err := i.DropRole(ctx, role)
+		if err != nil {
+			return false, err
+		}
+		if kept != nil {
+			roleKept = true
+			_, _ = fmt.Fprintln(f.Out, kept)
+		}
+	}
+	return roleKept, nil
+}
+
+func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
+	bao, mount, err := f.openbao(ctx)
+	if err != nil || bao == nil {
+		return nil, err
+	}
+	all := map[string]*openbao.Metadata{}
+	if err := cmp.Or(f.walk(ctx, bao, mount, "tenants", all), f.walk(ctx, bao, mount, "contracts", all)); err != nil {
+		return nil, fmt.Errorf("cannot list retained KV secrets: %w", err)
+	}
+	var uids map[string]bool
+	if f.existing != nil {
+		// Each object exists before its KV secret, so the objects are listed last.
+		if uids, err = f.existing(ctx); err != nil {
+			return nil, err
+		}
+	}
+	var out []Item
+	for _, path := range slices.Sorted(maps.Keys(all)) {
+		tags, written := all[path].CustomMetadata, all[path].Created.Time
+		if v, ok := all[path].Current(); ok {
+			written = v.Created.Time
+		}
+		l := Item{Kind: KindKVSecret, Name: mount + "/" + path, Owner: tags[openbao.TagOwner], Since: metav1.NewTime(written)}
+		if tags[openbao.TagRetained] != "" {
+			l.Remove = func(ctx context.Context) (bool, error) {
+				// A new object can have taken it over in the meantime.
+				if now, err := bao.ReadMetadata(ctx, mount, path); err != nil || !maps.Equal(now.CustomMetadata, tags) {
+					return false, cmp.Or(err, errNotRetained)
+				}
+				return false, bao.DeleteMetadata(ctx, mount, path)
+			}
+		} else if f.existing == nil || uids[tags[openbao.TagOwnerUID]] || uids[tags[openbao.TagHolder]] {
+			continue
+		}
+		out = append(out, l)
+	}
+	return out, nil
+}
+
+// walk adds the metadata of this cluster's KV secrets below a folder to found.
+func (f *Finder) walk(ctx context.Context, bao *openbao.Client, mount, folder string, found map[string]*openbao.Metadata) error {
+	names, err := bao.List(ctx, mount, folder)
+	for _, name := range names {
+		path, isFolder := strings.CutSuffix(folder+"/"+name, "/")
+		if isFolder {
+			if err := f.walk(ctx, bao, mount, path, found); err != nil {
+				return err
+			}
+			continue
+		}
+		m, err := bao.ReadMetadata(ctx, mount, path)
+		if err != nil && !openbao.IsNotFound(err) {
+			return err
+		}
+		if err == nil && m.CustomMetadata[openbao.TagControlPlane] == f.controlPlane {
+			found[path] = m
+		}
+	}
+	return err
+}
+
+// keys returns the provider's keys for on-call servers that the next object with the same name can
+// use. It reads only the metadata of the Secrets.
+func (f *Finder) keys(ctx context.Context) ([]Item, error) {
+	l := &metav1.PartialObjectMetadataList{}
+	l.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "SecretList"})
+	if err := f.Kube.List(ctx, l, client.InNamespace(f.ProviderNamespace), client.MatchingLabels{"app.kubernetes.io/managed-by": "provider-terdut"}); err != nil {
+		return nil, fmt.Errorf("cannot list retained keys: %w", err)
+	}
+	out := []Item{}
+	for _, m := range l.Items {
+		if !strings.HasPrefix(m.Name, "terdut-retained-") {
+			continue
+		}
+		out = append(out, Item{
+			Kind: KindKey, Name: m.Name, Owner: m.Annotations["terdut.ryuvia.com/owner-namespace"] + "/" + m.Annotations["terdut.ryuvia.com/owner-name"],
+			Since: m.CreationTimestamp,
+			Remove: func(ctx context.Context) (bool, error) {
+				return false, f.Kube.Delete(ctx, &m, client.Preconditions{UID: &m.UID, ResourceVersion: &m.ResourceVersion})
+			},
+		})
+	}
+	return out, nil
+}
