@@ -48,7 +48,7 @@ spec:
   validations:
   - expression: >-
       namespaceObject.metadata.?annotations[?'terdut.ryuvia.com/hostnames'].orValue('').split(',')
-      .exists(h, h.trim() == object.spec.networking.hostname)
+      .exists(h, h.trim() != '' && h.trim() == object.spec.networking.hostname)
     messageExpression: >-
       'this namespace may not use the host name ' + object.spec.networking.hostname +
       ': an administrator can add it to the annotation terdut.ryuvia.com/hostnames of the namespace'

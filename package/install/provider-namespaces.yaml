@@ -21,8 +21,8 @@ spec:
   - expression: >-
       object.roleRef.name in ['provider-terdut:cluster', 'system:auth-delegator'] || !has(object.subjects) ||
       !object.roleRef.name.startsWith('crossplane:provider:ryuvia-provider-terdut-') && !object.subjects.exists(s,
-      s.kind == 'ServiceAccount' && s.name == 'provider-terdut' && has(s.namespace) && s.namespace == 'crossplane-system' ||
-      s.kind == 'User' && s.name == 'system:serviceaccount:crossplane-system:provider-terdut' ||
+      s.kind == 'ServiceAccount' && s.name == 'provider-terdut' ||
+      s.kind == 'User' && s.name.matches('^system:serviceaccount:[^:]+:provider-terdut$') ||
       s.kind == 'Group' && s.name == 'system:serviceaccounts:crossplane-system')
     message: the provider has the narrow profile, and no permissions in the whole cluster but those of provider-terdut:cluster
 ---

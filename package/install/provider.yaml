@@ -73,9 +73,13 @@ spec:
       operations: ["*"]
       resources: ["*/*"]
   matchConditions:
+  # In any namespace, and also with the name that Crossplane gives the ServiceAccount without the
+  # runtime config. Otherwise the policy could match nothing, and no error would show it.
   - name: by-the-provider
-    expression: request.userInfo.username == 'system:serviceaccount:crossplane-system:provider-terdut'
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:(provider-terdut|[^:]*provider-terdut-[0-9a-f]{12})$')
   variables:
+  - name: ownNamespace
+    expression: request.userInfo.username.split(':')[2]
   - name: resource
     expression: >-
       request.resource.group + '/' + request.resource.resource + (has(request.subResource) ? '/' + request.subResource : '')
@@ -124,7 +128,7 @@ spec:
       request.operation == 'UPDATE' && request.resource.resource != 'secretaccessgrants') ||
       variables.resource in ['/events', 'events.k8s.io/events'] && request.operation in ['CREATE', 'UPDATE'] ||
       variables.resource == 'coordination.k8s.io/leases' && request.operation in ['CREATE', 'UPDATE'] &&
-      request.namespace == 'crossplane-system' && request.name == 'provider-terdut.terdut.ryuvia.com' ||
+      request.namespace == variables.ownNamespace && request.name == 'provider-terdut.terdut.ryuvia.com' ||
       variables.resource == 'wgpolicyk8s.io/policyreports' && request.operation in ['CREATE', 'UPDATE'] && [object, oldObject].all(o,
       o == null || o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'SecretCheck')) ||
       variables.resource in ['/secrets', '/serviceaccounts/token'] || variables.isWorkload
@@ -141,7 +145,7 @@ spec:
   # details, owned by a managed resource; and webhooks, owned by an Integration.
   - expression: >-
       variables.resource != '/secrets' ||
-      variables.secretType == 'terdut.ryuvia.com/credential' && request.namespace == 'crossplane-system' ||
+      variables.secretType == 'terdut.ryuvia.com/credential' && request.namespace == variables.ownNamespace ||
       variables.secretType == 'connection.crossplane.io/v1alpha1' && request.operation in ['CREATE', 'UPDATE'] &&
       object.metadata.?ownerReferences.orValue([]).exists(r, r.?controller.orValue(false)) &&
       [object, oldObject].all(o, o == null || o.metadata.?ownerReferences.orValue([]).all(r, !r.?controller.orValue(false) ||
@@ -154,9 +158,9 @@ spec:
   - expression: >-
       variables.resource != '/secrets' || object == null ||
       object.metadata.?labels.orValue({}).all(k, k == 'app.kubernetes.io/managed-by' ||
-      oldObject != null && oldObject.metadata.?labels[?k].orValue('') == object.metadata.labels[k]) &&
+      oldObject != null && oldObject.metadata.?labels[?k] == optional.of(object.metadata.labels[k])) &&
       object.metadata.?annotations.orValue({}).all(k, k.matches('^([a-z]+[.])?terdut[.]ryuvia[.]com/') ||
-      oldObject != null && oldObject.metadata.?annotations[?k].orValue('') == object.metadata.annotations[k])
+      oldObject != null && oldObject.metadata.?annotations[?k] == optional.of(object.metadata.annotations[k]))
     message: the provider may set only its own labels and annotations on Secrets
   # It restarts workloads that approve a contract, and adds the variables that they approve, if
   # provider-restarts.yaml gives it permission to do so. It changes nothing else.
@@ -172,7 +176,7 @@ spec:
       k in variables.oldTemplate.metadata && variables.template.metadata[k] == variables.oldTemplate.metadata[k]) &&
       variables.oldTemplate.metadata.all(k, k == 'annotations' || k in variables.template.metadata) &&
       variables.template.metadata.?annotations.orValue({}).all(k, k in variables.restartAnnotations ||
-      variables.oldTemplate.metadata.?annotations[?k].orValue('') == variables.template.metadata.annotations[k]) &&
+      variables.oldTemplate.metadata.?annotations[?k] == optional.of(variables.template.metadata.annotations[k])) &&
       variables.oldTemplate.metadata.?annotations.orValue({}).all(k, k in variables.template.metadata.?annotations.orValue({}) ||
       k.startsWith('terdut.ryuvia.com/restart-') && variables.restartAnnotations != [])
     message: >-

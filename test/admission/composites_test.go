@@ -45,7 +45,7 @@ func newComposite(t *testing.T, gvk schema.GroupVersionKind, spec map[string]any
 	return u
 }
 
-// TestResourceRefs verifies that a user with all rights in a namespace cannot have Crossplane adopt
+// TestResourceRefs verifies that a user with all permissions in a namespace cannot have Crossplane adopt
 // an object by adding it to the list of composed resources.
 func TestResourceRefs(t *testing.T) {
 	ctx, user := t.Context(), as(t, developer)
@@ -116,6 +116,11 @@ func TestHostnames(t *testing.T) {
 		}
 		return nil
 	})
+	route("")
+	if err := user.Create(ctx, u.DeepCopy(), client.DryRunAll); !refused(err) {
+		t.Errorf("a namespace without host names can use an empty one: %v", err)
+	}
+	route("oncall.example.org")
 	allow(t, "pager.example.org, oncall.example.org")
 	eventually(t, "the host name to be allowed", func() error { return user.Create(ctx, u.DeepCopy(), client.DryRunAll) })
 	if err := user.Create(ctx, u); err != nil {

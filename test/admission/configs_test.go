@@ -39,7 +39,7 @@ const managedResources = `
   spec: {forProvider: {}}
 `
 
-// TestClusterProviderConfigs verifies that all rights in a namespace are not enough to use a
+// TestClusterProviderConfigs verifies that all permissions in a namespace are not enough to use a
 // ClusterProviderConfig.
 func TestClusterProviderConfigs(t *testing.T) {
 	awaitPolicies(t)

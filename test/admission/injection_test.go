@@ -88,7 +88,7 @@ func TestInjection(t *testing.T) {
 		t.Errorf("with the default profile, the reason is %s", got)
 	}
 	apply(t, "provider-restarts.yaml", ns)
-	eventually(t, "the right to change workloads", func() error {
+	eventually(t, "the permission to change workloads", func() error {
 		// The provider does not overwrite a change that it has not read.
 		if got := inject(func() { d = gitops("api", "proxy"); d = gitops("api", "metrics") }); got != "InjectionRequested" {
 			return fmt.Errorf("the reason is %s", got)
@@ -113,7 +113,7 @@ func TestInjection(t *testing.T) {
 	}
 }
 
-// TestApprovedVariables verifies that even with all rights, the provider can add only the variables
+// TestApprovedVariables verifies that even with all permissions, the provider can add only the variables
 // that a workload approves.
 func TestApprovedVariables(t *testing.T) {
 	awaitPolicies(t)

@@ -35,7 +35,7 @@ var (
 
 const (
 	providerUser = "system:serviceaccount:" + local.SystemNamespace + ":provider-terdut"
-	// developer has all rights in the namespace shop.
+	// developer has all permissions in the namespace shop.
 	developer = "developer"
 )
 
@@ -114,7 +114,7 @@ func newClient(cfg *rest.Config) (client.Client, error) {
 	return c, nil
 }
 
-// as returns a client that is another user, with the rights of groups.
+// as returns a client that is another user, with the permissions of groups.
 func as(t *testing.T, user string, groups ...string) client.Client {
 	t.Helper()
 	cfg := plane.Config()

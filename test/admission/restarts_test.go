@@ -61,7 +61,7 @@ func TestRestarts(t *testing.T) {
 	}
 
 	apply(t, "provider-restarts.yaml", "shop")
-	eventually(t, "the right to restart workloads", func() error { return restart(t, provider, "orders", "contract-uid", "a:1") })
+	eventually(t, "the permission to restart workloads", func() error { return restart(t, provider, "orders", "contract-uid", "a:1") })
 	if err := provider.List(t.Context(), &corev1.PodList{}, client.InNamespace("shop")); err != nil {
 		t.Errorf("the provider cannot list Pods: %v", err)
 	}
@@ -101,7 +101,7 @@ func TestRestarts(t *testing.T) {
 		t.Errorf("annotations of the template: %v", a)
 	}
 
-	// Even with all rights, the provider can change nothing else.
+	// Even with all permissions, the provider can change nothing else.
 	stolen := as(t, providerUser, "system:masters")
 	for what, change := range map[string]func(*appsv1.Deployment){
 		"the image":                       func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Image = "api:2" },
@@ -142,11 +142,11 @@ func TestRestarts(t *testing.T) {
 		}
 	}
 
-	// Without the profile, the rights are gone.
+	// Without the profile, the permissions are gone.
 	if err := admin.Delete(t.Context(), &rbacv1.RoleBinding{ObjectMeta: inNamespace("shop", "provider-terdut:restarts")}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the rights to be removed", func() error {
+	eventually(t, "the permissions to be removed", func() error {
 		if err := restart(t, provider, "orders", "new-uid", "a:3"); !kerrors.IsForbidden(err) {
 			return fmt.Errorf("the provider can restart workloads: %w", err)
 		}

@@ -59,6 +59,16 @@ func TestProfiles(t *testing.T) {
 		}
 		return provider.List(t.Context(), &corev1.SecretList{}, client.InNamespace("shop"))
 	})
+	elsewhere := &rbacv1.ClusterRoleBinding{
+		ObjectMeta: metav1.ObjectMeta{Name: "elsewhere"}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "view"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: "platform", Name: "provider-terdut"}},
+	}
+	eventually(t, "the refusal of a binding for a provider in another namespace", func() error {
+		if err := admin.Create(t.Context(), elsewhere.DeepCopy(), client.DryRunAll); !refusedBy("provider-terdut-narrow", err) {
+			return fmt.Errorf("it was not refused: %w", err)
+		}
+		return nil
+	})
 	t.Run("Narrow", func(t *testing.T) { providerWrites(t, provider) })
 }
 
@@ -161,7 +171,7 @@ func providerWrites(t *testing.T, provider client.Client) {
 	must("count an event", provider.Patch(ctx, counted, client.MergeFrom(event)))
 
 	must("request a token for OpenBao", requestToken(t, provider, 600, "openbao"))
-	must("ask for its rights", provider.Create(ctx, &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
+	must("ask for its permissions", provider.Create(ctx, &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: "shop", Verb: "list", Resource: "secrets"},
 	}}))
 }
@@ -174,7 +184,7 @@ func requestToken(t *testing.T, by client.Client, seconds int64, audiences ...st
 	}})
 }
 
-// TestStolenToken verifies that a stolen token of the provider cannot get more rights, although its
+// TestStolenToken verifies that a stolen token of the provider cannot get more permissions, although its
 // roles allow everything.
 func TestStolenToken(t *testing.T) {
 	awaitPolicies(t)
@@ -255,6 +265,54 @@ func TestStolenToken(t *testing.T) {
 	} {
 		if !refused(err) {
 			t.Errorf("it can request a token for %s: %v", what, err)
+		}
+	}
+}
+
+// TestWritesAreLimitedInAnyNamespace verifies that the policy also applies if Crossplane runs in
+// another namespace, or gives the provider its default ServiceAccount.
+func TestWritesAreLimitedInAnyNamespace(t *testing.T) {
+	awaitPolicies(t)
+	for _, account := range []string{"provider-terdut", "ryuvia-provider-terdut-0123456789ab"} {
+		provider := as(t, "system:serviceaccount:shop:"+account, "system:masters")
+		for o, allowed := range map[client.Object]bool{
+			&corev1.Secret{ObjectMeta: inNamespace("shop", "key"), Type: credential.SecretType}:                true,
+			&corev1.Secret{ObjectMeta: inNamespace(local.SystemNamespace, "key"), Type: credential.SecretType}: false,
+			&coordinationv1.Lease{ObjectMeta: inNamespace("shop", "provider-terdut.terdut.ryuvia.com")}:        true,
+			&coordinationv1.Lease{ObjectMeta: inNamespace("shop", "crossplane-leader-election-core")}:          false,
+			&corev1.ConfigMap{ObjectMeta: inNamespace("kube-system", "aws-auth")}:                              false,
+		} {
+			if err := provider.Create(t.Context(), o, client.DryRunAll); allowed && err != nil || !allowed && !refusedBy("provider-terdut-writes", err) {
+				t.Errorf("%s creates %T %s: got error %v", account, o, client.ObjectKeyFromObject(o), err)
+			}
+		}
+	}
+}
+
+// TestForbiddenUpdatesAreRefused verifies small changes with large effects. An empty value is a
+// change too: it restarts a workload, and other controllers act on the key alone.
+func TestForbiddenUpdatesAreRefused(t *testing.T) {
+	awaitPolicies(t)
+	workload := newDeployment("small-changes", "")
+	key := &corev1.Secret{ObjectMeta: inNamespace(local.SystemNamespace, "small-changes"), Type: credential.SecretType}
+	grant := &secretsv1alpha1.SecretAccessGrant{ObjectMeta: inNamespace("shop", "small-changes"), Spec: secretsv1alpha1.SecretAccessGrantSpec{
+		ContractRef: secretsv1alpha1.ContractReference{Name: "x", UID: "x"}, SecretName: "x", RuleTypes: []string{"required"},
+	}}
+	for o, patches := range map[client.Object][]string{
+		workload: {
+			`{"spec":{"template":{"metadata":{"annotations":{"empty":""}}}}}`,
+			`{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"Pod","name":"deleted","uid":"x"}]}}`,
+			`{"metadata":{"finalizers":["example.org/x"]}}`,
+		},
+		key:   {`{"metadata":{"labels":{"empty":""}}}`, `{"metadata":{"annotations":{"empty":""}}}`},
+		grant: {`{"spec":{"ruleTypes":["required","pattern"]}}`},
+	} {
+		create(t, o)
+		for _, patch := range patches {
+			err := as(t, providerUser, "system:masters").Patch(t.Context(), o, client.RawPatch(types.MergePatchType, []byte(patch)), client.DryRunAll)
+			if !refusedBy("provider-terdut-writes", err) {
+				t.Errorf("the provider can patch %T with %s: %v", o, patch, err)
+			}
 		}
 	}
 }
