@@ -80,13 +80,19 @@ type ServerNetworking struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	Hostname *string `json:"hostname,omitempty"`
-	// ServicePort is the port of the Service and of the container.
+	// ServicePort is the port of the Service.
 	// +optional
 	// +kubebuilder:default=8080
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="servicePort is immutable: the provider's API key belongs to this endpoint"
 	ServicePort *int32 `json:"servicePort,omitempty"`
+	// ContainerPort is the port that the server listens on.
+	// +optional
+	// +kubebuilder:default=8080
+	// +kubebuilder:validation:Minimum=1024
+	// +kubebuilder:validation:Maximum=65535
+	ContainerPort int32 `json:"containerPort,omitempty"`
 	// GatewayListener is the Gateway that routes hostname to the server, as namespace/gateway or
 	// namespace/gateway/section. An HTTPRoute is created for it.
 	// +optional

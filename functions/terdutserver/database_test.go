@@ -223,32 +223,6 @@ func TestDatabase(t *testing.T) {
 	}
 }
 
-// TestDatabaseUser verifies that replicas with the user name in their DSN change only when a rotation
-// has changed the user name.
-func TestDatabaseUser(t *testing.T) {
-	const before = "postgres://ops%40db@db.example.org:5433/ops%20db?sslmode=verify-full"
-	tenant := with("spec.database", map[string]any{"tenantRef": map[string]any{"name": "db"}})
-	e := everything()
-	e["deployment"] = observed(wantDeployment(container("env", append(env("TERDUT_DATABASE_DSN", before), secretEnv("PGPASSWORD", "db-db", "password")))), rolledOut)
-	e[credential] = observed(checkOf("db-db", "password"), seen("db-db"))
-	for name, tc := range map[string]struct {
-		login string
-		want  connection
-	}{
-		"Unknown":     {"", connection{DSN: before, Secret: "db-db", Key: "password"}},
-		"Owner":       {"ops@db", connection{DSN: before, Secret: "db-db", Key: "password"}},
-		"SecondLogin": {"ops@db_2", connection{DSN: "postgres://db.example.org:5433/ops%20db?sslmode=verify-full", UserKey: "username", Secret: "db-db", Key: "password"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			db := object(tenantDatabase("tenant-uid", "").AsMap(), with("status.atProvider.login", tc.login))
-			rsp := run(t, request(xr(tenant), e, withRequired(withRequired(allFree(), "database-tenant", found(readyTenant())), "database-tenant-database", found(db))))
-			if diff := cmp.Diff(&tc.want, connectionOf(rsp.GetDesired().GetResources()["deployment"].GetResource())); diff != "" {
-				t.Errorf("-want, +got:\n%s", diff)
-			}
-		})
-	}
-}
-
 // TestDatabaseLater verifies that a running server keeps its connection, and all resources, when
 // its database is not ready any more.
 func TestDatabaseLater(t *testing.T) {
@@ -342,7 +316,7 @@ func TestUnreadableConnection(t *testing.T) {
 		"WrongType":       {deployment: container("env", "x"), want: "spec.template.spec.containers.env: must be an array, not string"},
 		"NoVariable":      {deployment: container("env", []any{}), want: `container "server" has no value for TERDUT_DATABASE_DSN`},
 		"NoContainer":     {deployment: container("name", "x"), want: `container "server" has no value for TERDUT_DATABASE_DSN`},
-		"FieldOfOthers":   {deployment: container("resources", "x")},
+		"FieldOfOthers":   {deployment: container("fieldOfNewerKubernetes", "x")},
 		"VariableOfOwner": {deployment: container("env", []any{}), spec: with("spec.env", []any{secretEnv("TERDUT_DATABASE_DSN", "s", "k")})},
 	}
 	for name, tc := range cases {

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -32,6 +34,17 @@ func TestDeployment(t *testing.T) {
 				}
 			},
 			want: wantDeployment(),
+		},
+		"ServicePort": {
+			reason: "A server without root privileges cannot listen on port 80, so only the Service has it.",
+			spec:   with("spec.networking.servicePort", 80), want: wantDeployment(container("env", append(head("http://oncall.ops.svc:80"), tail...))),
+		},
+		"ContainerPort": {
+			spec: with("spec.networking.containerPort", 9000),
+			want: wantDeployment(
+				container("env", slices.Concat(env("TERDUT_LISTEN_ADDR", ":9000"), inside[1:], tail)),
+				container("ports", []any{map[string]any{"name": "http", "containerPort": 9000, "protocol": "TCP"}}),
+			),
 		},
 		"Digest": {
 			spec: with("spec.image.digest", "sha256:abc"), want: wantDeployment(container("image", "registry.example.org/terdut-server:v1.2.3@sha256:abc")),
@@ -141,7 +154,7 @@ func TestRoute(t *testing.T) {
 		says     string
 		ready    fnv1.Ready
 	}{
-		"Made":     {reason: "The route is created with the server.", listener: "infra/gw", want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
+		"Made":     {reason: "The route is created after the bootstrap.", listener: "infra/gw", want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
 		"Section":  {reason: "The spec names a listener of the Gateway.", listener: "infra/gw/https", want: want(section), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
 		"Silent":   {reason: "The route has no status.", listener: "infra/gw", observed: []mod{}, want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
 		"Accepted": {reason: "The Gateway accepts the route.", listener: "infra/gw", observed: []mod{says("Accepted", "True", "ResolvedRefs", "True")}, want: want(parent), says: "TRUE Available: ", ready: fnv1.Ready_READY_TRUE},
@@ -173,6 +186,30 @@ func TestRoute(t *testing.T) {
 				t.Errorf("\n%s\nready: want %v, got %v", tc.reason, tc.ready, got)
 			}
 		})
+	}
+}
+
+// TestRouteWaitsForBootstrap verifies that the anonymous /api/bootstrap is not published before the
+// provider has used it, and that an existing route stays when the Bootstrap has a problem.
+func TestRouteWaitsForBootstrap(t *testing.T) {
+	server := xr(with("spec.networking.hostname", "oncall.example.org"), with("spec.networking.gatewayListener", "infra/gw"))
+	lost := said("Ready", "False", "BootstrapStateLost", "x", 1)
+	for name, tc := range map[string]struct {
+		observed map[string]*structpb.Struct
+		route    bool
+		reason   string
+	}{
+		"NoBootstrap":     {observed: but(settled(t, server), "route", "bootstrap"), reason: "Waiting"},
+		"NotBootstrapped": {observed: changed(but(settled(t, server), "route"), "bootstrap", lost), reason: "BootstrapStateLost"},
+		"Published":       {observed: changed(settled(t, server), "bootstrap", lost), route: true, reason: "BootstrapStateLost"},
+	} {
+		rsp := run(t, request(server, tc.observed, allFree()))
+		if got := slices.Contains(desiredNames(rsp), "route"); got != tc.route {
+			t.Errorf("%s: the route is desired: %t, want %t", name, got, tc.route)
+		}
+		if got := conditionOf(rsp, "Available"); !strings.HasPrefix(got, "FALSE "+tc.reason) {
+			t.Errorf("%s: Available is %q, want reason %s", name, got, tc.reason)
+		}
 	}
 }
 

@@ -126,6 +126,7 @@ func wantDeployment(mods ...mod) *structpb.Struct {
 					"env":             wantEnv(),
 					"ports":           []any{map[string]any{"name": "http", "containerPort": 8080, "protocol": "TCP"}},
 					"volumeMounts":    []any{map[string]any{"name": "tmp", "mountPath": "/tmp"}},
+					"startupProbe":    map[string]any{"tcpSocket": map[string]any{"port": "http"}, "periodSeconds": 2, "failureThreshold": 150},
 					"readinessProbe":  map[string]any{"httpGet": map[string]any{"path": "/healthz", "port": "http"}, "periodSeconds": 5, "failureThreshold": 3},
 					"livenessProbe":   map[string]any{"tcpSocket": map[string]any{"port": "http"}, "periodSeconds": 10, "failureThreshold": 6},
 					"securityContext": wantSecurityContext(true),
@@ -208,19 +209,6 @@ func teamReady(obj map[string]any) {
 	yes(0, "TeamReady", "Ready", "Synced")(obj)
 }
 
-// Names of the managed resources of the team, as earlier versions composed them for a TerdutServer.
-const (
-	teamName        = "oncall-platform-12dcb77741"
-	policyName      = "oncall-platform-716136c359"
-	switchName      = "oncall-platform-watchdog-466b6ef630"
-	integrationName = "oncall-platform-prod-alertmanager-0cf94d55ed"
-)
-
-func wantTeam() map[string]*structpb.Struct {
-	return managedResources("platform", labels(), map[string]any{"displayName": "platform", "serverRef": map[string]any{"name": "oncall"}},
-		teamName, policyName, switchName, integrationName)
-}
-
 // managedResources returns those of a team with the settings of teamSpec, by composition resource
 // name.
 func managedResources(name string, l, spec map[string]any, team, policy, watchdog, integration string, mods ...mod) map[string]*structpb.Struct {
@@ -261,10 +249,10 @@ func onServer(obj map[string]any) {
 const (
 	credential  = "database-credential"
 	terdutTeam  = "terdutteam/platform"
-	team        = "team/platform"
-	policy      = "policy/platform"
-	watchdog    = "switch/platform/watchdog"
-	integration = "integration/platform/Prod Alertmanager"
+	team        = "team/orders"
+	policy      = "policy/orders"
+	watchdog    = "switch/orders/watchdog"
+	integration = "integration/orders/Prod Alertmanager"
 )
 
 // everything returns the observed resources of a TerdutServer that is ready.
@@ -277,18 +265,6 @@ func everything() map[string]*structpb.Struct {
 		"provider-config": observed(wantConfig(), yes(1, "Healthy")),
 		terdutTeam:        observed(wantTerdutTeam(), teamReady),
 	}
-}
-
-// upgraded returns the observed resources of a TerdutServer that an earlier version has created. It
-// composed the team's resources directly.
-func upgraded() map[string]*structpb.Struct {
-	e := everything()
-	delete(e, terdutTeam)
-	for resource, o := range wantTeam() {
-		e[resource] = observed(o, ready)
-	}
-	e[team] = observed(wantTeam()[team], onServer)
-	return e
 }
 
 // but returns resources without some of them.

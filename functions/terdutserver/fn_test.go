@@ -287,29 +287,6 @@ func TestRunFunction(t *testing.T) {
 				},
 			},
 		},
-		"Upgraded": {
-			reason: "An earlier version composed the resources of the team directly. They stay as they are: no TerdutTeam replaces them.",
-			req:    request(xr(), upgraded(), nil),
-			want: step{
-				resources: merge(merge(kept, access), wantTeam()),
-				ready:     []string{credential, "deployment", "service", "bootstrap", "provider-config", team, policy, watchdog, integration},
-				xrReady:   true, status: status(7, true, credentials...),
-				conditions: []string{databaseAvailable, credentialCurrent, serverAvailable, accountAvailable, teamsAvailable, available},
-			},
-		},
-		"UpgradedProblem": {
-			req: request(xr(), changed(upgraded(), policy, said("Ready", "False", "UnknownUser", "The server has no user alice.", 1)), nil),
-			want: step{
-				resources: merge(merge(kept, access), wantTeam()),
-				ready:     []string{credential, "deployment", "service", "bootstrap", "provider-config", team, watchdog, integration},
-				status:    status(7, false, credentials...),
-				conditions: []string{
-					databaseAvailable, credentialCurrent, serverAvailable, accountAvailable,
-					`TeamsReady=False UnknownUser: EscalationPolicy "` + policyName + `": The server has no user alice.`,
-					because(`TeamsReady=False UnknownUser: EscalationPolicy "` + policyName + `": The server has no user alice.`),
-				},
-			},
-		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

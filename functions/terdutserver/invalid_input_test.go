@@ -29,9 +29,9 @@ func TestBrokenInput(t *testing.T) {
 		"FieldType":    {xr: xr(with("spec.replicas", "two")), want: "composite: spec.replicas: must be an integer of 32 bits, not string"},
 		"TeamType":     {xr: orders(with("spec.integrations", "x")), want: "composite: spec.integrations: must be an array, not string"},
 		"NoDatabase":   {xr: xr(with("spec.database", map[string]any{})), want: "composite: spec.database: set exactly one of dsn, postgresClusterRef and tenantRef"},
-		"Kind":         {xr: xr(), observed: changed(upgraded(), team, with("kind", "ConfigMap")), want: `observed resource "team/platform": kind: must be Team`},
+		"Kind":         {xr: orders(), observed: changed(allReady(), team, with("kind", "ConfigMap")), want: `observed resource "team/orders": kind: must be Team`},
 		"Empty":        {xr: xr(), observed: map[string]*structpb.Struct{"bootstrap": nil}, want: `observed resource "bootstrap": kind: must be Bootstrap`},
-		"Status":       {xr: xr(), observed: changed(upgraded(), team, with("status", []any{1})), want: `observed resource "team/platform": status: must be an object, not array`},
+		"Status":       {xr: orders(), observed: changed(allReady(), team, with("status", []any{1})), want: `observed resource "team/orders": status: must be an object, not array`},
 		"TenantStatus": {xr: xr(tenant), required: map[string]*fnv1.Resources{"database-tenant": found(readyTenant(with("status.port", "x")))}, want: `required resource "database-tenant": status.port: must be an integer of 32 bits, not string`},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -23,6 +23,14 @@ func desiredNames(rsp *fnv1.RunFunctionResponse) []string {
 	return slices.Sorted(maps.Keys(rsp.GetDesired().GetResources()))
 }
 
+// compositeOf returns the TerdutTeam or the TerdutServer that observed resources belong to.
+func compositeOf(observed map[string]*structpb.Struct, mods ...mod) *structpb.Struct {
+	if observed[team] != nil {
+		return orders(mods...)
+	}
+	return xr(mods...)
+}
+
 // explained reports whether a condition says why a composite is not ready.
 func explained(rsp *fnv1.RunFunctionResponse) bool {
 	return slices.ContainsFunc(rsp.GetConditions(), func(c *fnv1.Condition) bool { return c.GetStatus() != fnv1.Status_STATUS_CONDITION_TRUE })
@@ -81,20 +89,20 @@ func TestResourcesStayDesired(t *testing.T) {
 		observed map[string]*structpb.Struct
 		required map[string]*fnv1.Resources
 	}{
-		"NoStatus":         {observed: all(everything(), without("status"))},
-		"UpgradedNoStatus": {observed: all(upgraded(), without("status"))},
-		"Deleted":          {observed: all(everything(), with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z"))},
-		"UpgradedDeleted":  {observed: all(upgraded(), with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z"))},
-		"ServerDown":       {observed: changed(everything(), "deployment", with("status.availableReplicas", 0))},
-		"NoAccount":        {observed: changed(everything(), "bootstrap", said("Ready", "False", "BootstrapStateLost", "x", 1))},
-		"NoConfig":         {observed: but(everything(), "provider-config")},
-		"TeamConflict":     {observed: changed(upgraded(), team, said("Ready", "False", "Conflict", "x", 1))},
-		"NewGeneration":    {xr: []mod{with("metadata.generation", 2), with("spec.image.tag", "v2")}, observed: everything()},
-		"OtherDatabase":    {xr: []mod{with("spec.database", map[string]any{"postgresClusterRef": map[string]any{"name": "pg"}})}, observed: everything()},
-		"NameTaken":        {observed: but(everything(), "service"), required: map[string]*fnv1.Resources{"service": found(wantService())}},
+		"NoStatus":      {observed: all(everything(), without("status"))},
+		"TeamNoStatus":  {observed: all(allReady(), without("status"))},
+		"Deleted":       {observed: all(everything(), with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z"))},
+		"TeamDeleted":   {observed: all(allReady(), with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z"))},
+		"ServerDown":    {observed: changed(everything(), "deployment", with("status.availableReplicas", 0))},
+		"NoAccount":     {observed: changed(everything(), "bootstrap", said("Ready", "False", "BootstrapStateLost", "x", 1))},
+		"NoConfig":      {observed: but(everything(), "provider-config")},
+		"TeamConflict":  {observed: changed(allReady(), team, said("Ready", "False", "Conflict", "x", 1))},
+		"NewGeneration": {xr: []mod{with("metadata.generation", 2), with("spec.image.tag", "v2")}, observed: everything()},
+		"OtherDatabase": {xr: []mod{with("spec.database", map[string]any{"postgresClusterRef": map[string]any{"name": "pg"}})}, observed: everything()},
+		"NameTaken":     {observed: but(everything(), "service"), required: map[string]*fnv1.Resources{"service": found(wantService())}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			rsp := run(t, request(xr(tc.xr...), tc.observed, tc.required))
+			rsp := run(t, request(compositeOf(tc.observed, tc.xr...), tc.observed, tc.required))
 			if msg := fatal(rsp); msg != "" {
 				t.Fatal(msg)
 			}
@@ -132,16 +140,16 @@ func TestReadyTooEarly(t *testing.T) {
 		"TeamLabel":          changed(everything(), terdutTeam, without("metadata.labels")),
 		"TeamDeleted":        changed(everything(), terdutTeam, with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z")),
 		"TeamMissing":        but(everything(), terdutTeam),
-		"PolicyMissing":      but(upgraded(), policy),
-		"PolicyUnsynced":     changed(upgraded(), policy, said("Synced", "False", "ReconcileError", "x", 1)),
-		"PolicyReordered":    changed(upgraded(), policy, with("spec.forProvider.levels", []any{levels()[1], levels()[0]})),
-		"PolicyLonger":       changed(upgraded(), policy, with("spec.forProvider.levels", append(levels(), levels()[0]))),
-		"SwitchDeleted":      changed(upgraded(), watchdog, with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z")),
-		"IntegrationSilent":  changed(upgraded(), integration, without("status")),
-		"IntegrationUnknown": changed(upgraded(), integration, said("Ready", "Unknown", "Unreachable", "x", 1)),
+		"PolicyMissing":      but(allReady(), policy),
+		"PolicyUnsynced":     changed(allReady(), policy, said("Synced", "False", "ReconcileError", "x", 1)),
+		"PolicyReordered":    changed(allReady(), policy, with("spec.forProvider.levels", []any{levels()[1], levels()[0]})),
+		"PolicyLonger":       changed(allReady(), policy, with("spec.forProvider.levels", append(levels(), levels()[0]))),
+		"SwitchDeleted":      changed(allReady(), watchdog, with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z")),
+		"IntegrationSilent":  changed(allReady(), integration, without("status")),
+		"IntegrationUnknown": changed(allReady(), integration, said("Ready", "Unknown", "Unreachable", "x", 1)),
 	} {
 		t.Run(name, func(t *testing.T) {
-			rsp := run(t, request(xr(), observed, map[string]*fnv1.Resources{}))
+			rsp := run(t, request(compositeOf(observed), observed, map[string]*fnv1.Resources{}))
 			if ttl := rsp.GetMeta().GetTtl().AsDuration(); isReady(rsp) || ttl != 5*time.Second {
 				t.Errorf("ready: %t; Crossplane calls again after %v", isReady(rsp), ttl)
 			}
@@ -161,7 +169,7 @@ func TestDeterministicOutput(t *testing.T) {
 	f := newFunction()
 	resources := with("spec.resources", map[string]any{"requests": map[string]any{"cpu": "1000m", "memory": "1024Mi"}})
 	requests := []*fnv1.RunFunctionRequest{
-		request(xr(resources), nil, allFree()), request(xr(resources), everything(), nil), request(xr(), upgraded(), nil), request(orders(), allReady(), nil),
+		request(xr(resources), nil, allFree()), request(xr(resources), everything(), nil), request(orders(), allReady(), nil),
 	}
 	marshal := func(r *fnv1.RunFunctionResponse) string {
 		b, err := proto.MarshalOptions{Deterministic: true}.Marshal(r)

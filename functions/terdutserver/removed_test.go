@@ -27,32 +27,25 @@ func TestNotReadyUntilRemovalIsApplied(t *testing.T) {
 	none := func(map[string]any) {}
 	for name, tc := range map[string]struct {
 		before, after mod
-		upgraded      bool
 	}{
-		"Groups":         {before: teams(with("oidc.memberGroup", "a")), after: none},
-		"Level":          {before: none, after: teams(with("escalation.levels", levels()[:1]))},
-		"Switch":         {before: none, after: teams(without("deadmanSwitches"))},
-		"Team":           {before: with("spec.teams", []any{teamSpec(with("name", "platform")), map[string]any{"name": "apps"}}), after: none},
-		"AllTeams":       {before: none, after: without("spec.teams")},
-		"UpgradedLevel":  {before: none, after: teams(with("escalation.levels", levels()[:1])), upgraded: true},
-		"UpgradedPolicy": {before: none, after: teams(without("escalation")), upgraded: true},
-		"UpgradedTeam":   {before: none, after: without("spec.teams"), upgraded: true},
-		"Variable":       {before: with("spec.env", env("A", "1", "B", "2")), after: with("spec.env", env("B", "2"))},
-		"Order":          {before: with("spec.env", env("A", "1", "B", "2")), after: with("spec.env", env("B", "2", "A", "1"))},
-		"Password":       {before: none, after: without("spec.database.passwordSecretRef")},
-		"Resources":      {before: with("spec.resources", map[string]any{"limits": map[string]any{"memory": "1Gi"}}), after: none},
-		"Args":           {before: with("spec.args", []any{"a", "b"}), after: none},
-		"PullSecret":     {before: with("spec.image.pullSecrets", []any{map[string]any{"name": "a"}}), after: none},
-		"AdminKey":       {before: with("spec.admin.keySecretRef", map[string]any{"name": "a", "key": "k"}), after: none},
-		"Listener":       {before: networking(map[string]any{"gatewayListener": "infra/gw"}), after: networking(nil)},
-		"Section":        {before: networking(map[string]any{"gatewayListener": "infra/gw/https"}), after: networking(map[string]any{"gatewayListener": "infra/gw"})},
-		"Selector":       {before: selector(map[string]any{"a": "b", "c": "d"}), after: selector(map[string]any{"a": "b"})},
+		"Groups":     {before: teams(with("oidc.memberGroup", "a")), after: none},
+		"Level":      {before: none, after: teams(with("escalation.levels", levels()[:1]))},
+		"Switch":     {before: none, after: teams(without("deadmanSwitches"))},
+		"Team":       {before: with("spec.teams", []any{teamSpec(with("name", "platform")), map[string]any{"name": "apps"}}), after: none},
+		"AllTeams":   {before: none, after: without("spec.teams")},
+		"Variable":   {before: with("spec.env", env("A", "1", "B", "2")), after: with("spec.env", env("B", "2"))},
+		"Order":      {before: with("spec.env", env("A", "1", "B", "2")), after: with("spec.env", env("B", "2", "A", "1"))},
+		"Password":   {before: none, after: without("spec.database.passwordSecretRef")},
+		"Resources":  {before: with("spec.resources", map[string]any{"limits": map[string]any{"memory": "1Gi"}}), after: none},
+		"Args":       {before: with("spec.args", []any{"a", "b"}), after: none},
+		"PullSecret": {before: with("spec.image.pullSecrets", []any{map[string]any{"name": "a"}}), after: none},
+		"AdminKey":   {before: with("spec.admin.keySecretRef", map[string]any{"name": "a", "key": "k"}), after: none},
+		"Listener":   {before: networking(map[string]any{"gatewayListener": "infra/gw"}), after: networking(nil)},
+		"Section":    {before: networking(map[string]any{"gatewayListener": "infra/gw/https"}), after: networking(map[string]any{"gatewayListener": "infra/gw"})},
+		"Selector":   {before: selector(map[string]any{"a": "b", "c": "d"}), after: selector(map[string]any{"a": "b"})},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := upgraded()
-			if !tc.upgraded {
-				o = settled(t, xr(tc.before))
-			}
+			o := settled(t, xr(tc.before))
 			if rsp := run(t, request(xr(tc.before), o, nil)); !isReady(rsp) {
 				t.Fatalf("the TerdutServer is not ready: %v", rsp.GetConditions())
 			}
@@ -108,4 +101,17 @@ func applied(rsp *fnv1.RunFunctionResponse) map[string]*structpb.Struct {
 		out[name] = observed(r.GetResource(), m)
 	}
 	return out
+}
+
+// TestRemovedTeamSettings verifies that a TerdutTeam is not ready before a removal is applied.
+func TestRemovedTeamSettings(t *testing.T) {
+	for name, remove := range map[string]mod{"Level": with("spec.escalation.levels", levels()[:1]), "Policy": without("spec.escalation")} {
+		rsp := run(t, request(orders(remove), allReady(), nil))
+		if isReady(rsp) || !explained(rsp) {
+			t.Errorf("%s: right after the change: ready: %t, %v", name, isReady(rsp), rsp.GetConditions())
+		}
+		if rsp := run(t, request(orders(remove), applied(rsp), nil)); !isReady(rsp) {
+			t.Errorf("%s: the TerdutTeam does not become ready again: %v", name, rsp.GetConditions())
+		}
+	}
 }

@@ -98,45 +98,12 @@ func TestTerdutTeam(t *testing.T) {
 	}
 }
 
-// TestTerdutTeamLabels verifies that users can select the Team of a TerdutServer's team by the same
-// labels as that of earlier versions.
+// TestTerdutTeamLabels verifies that users can select the Team of a TerdutServer's team by the
+// labels of the TerdutServer.
 func TestTerdutTeamLabels(t *testing.T) {
 	rsp := run(t, request(orders(with("metadata.labels", labels("terdut.ryuvia.com/team", "platform", "example.org/other", "x"))), nil, nil))
 	want := labels("terdut.ryuvia.com/team", "platform")
 	if diff := cmp.Diff(want, rsp.GetDesired().GetResources()["team/orders"].GetResource().AsMap()["metadata"].(map[string]any)["labels"]); diff != "" {
 		t.Errorf("labels of the Team: -want, +got:\n%s", diff)
-	}
-}
-
-// TestUpgradedTeams verifies which teams keep the managed resources that an earlier version
-// composed directly. If such a resource were left out, Crossplane would delete it, and the team on
-// the server with it.
-func TestUpgradedTeams(t *testing.T) {
-	others := []string{"bootstrap", credential, "deployment", "provider-config", "service"}
-	direct := []string{integration, policy, watchdog, team}
-	another := with("spec.teams", []any{teamSpec(with("name", "platform")), map[string]any{"name": "shop"}})
-	more := with("spec.teams", []any{teamSpec(with("name", "platform"), func(obj map[string]any) {
-		obj["deadmanSwitches"] = append(obj["deadmanSwitches"].([]any), map[string]any{"name": "new", "matcher": "a=b", "timeout": "1m"})
-	})})
-	for name, tc := range map[string]struct {
-		reason   string
-		xr       *structpb.Struct
-		observed map[string]*structpb.Struct
-		want     []string
-	}{
-		"New":       {"A new TerdutServer has a TerdutTeam.", xr(), everything(), []string{terdutTeam}},
-		"Upgraded":  {"All resources stay.", xr(), upgraded(), direct},
-		"Partly":    {"The upgrade interrupted the creation of the team.", xr(), but(upgraded(), policy, integration), direct},
-		"TeamGone":  {"A user has deleted the Team. The others refer to its name.", xr(), but(upgraded(), team), direct},
-		"Another":   {"A new team of an upgraded TerdutServer has a TerdutTeam.", xr(another), upgraded(), append(slices.Clone(direct), "terdutteam/shop")},
-		"NewSwitch": {"An upgraded team gets its new resources in the same way.", xr(more), upgraded(), append(slices.Clone(direct), "switch/platform/new")},
-		"Removed":   {"The team is removed from the spec.", xr(with("spec.teams", []any{})), upgraded(), nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			want := slices.Sorted(slices.Values(append(slices.Clone(others), tc.want...)))
-			if diff := cmp.Diff(want, desiredNames(run(t, request(tc.xr, tc.observed, nil)))); diff != "" {
-				t.Errorf("\n%s\ndesired resources: -want, +got:\n%s", tc.reason, diff)
-			}
-		})
 	}
 }

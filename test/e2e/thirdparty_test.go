@@ -143,19 +143,22 @@ func TestDatabaseClusters(t *testing.T) {
 }
 
 // TestHTTPRoute verifies the route of an on-call server. It uses the CustomResourceDefinition of
-// the Gateway API, but writes the status itself.
+// the Gateway API, but writes the status itself. The Service has port 80, and the namespace enforces
+// the Pod Security Standard "restricted".
 func TestHTTPRoute(t *testing.T) {
 	t.Parallel()
 	neighbour(t, toolchain.GatewayAPIModule, "config", "crd", "standard", "gateway.networking.k8s.io_httproutes.yaml")
 	ns := namespace(t)
-	allow := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"terdut.ryuvia.com/hostnames":"oncall.example.org"}}}`))
+	allow := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{
+		"annotations":{"terdut.ryuvia.com/hostnames":"oncall.example.org"},
+		"labels":{"pod-security.kubernetes.io/enforce":"restricted"}}}`))
 	if err := p.Client.Patch(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}, allow); err != nil {
 		t.Fatal(err)
 	}
 	u := serverWith(ns, map[string]any{
 		"database":   map[string]any{"dsn": "postgres://unused@127.0.0.1/none"},
 		"env":        []any{map[string]any{"name": "TERDUT_DATABASE_DSN", "value": ""}},
-		"networking": map[string]any{"hostname": "oncall.example.org", "gatewayListener": "gateways/public/https"},
+		"networking": map[string]any{"hostname": "oncall.example.org", "gatewayListener": "gateways/public/https", "servicePort": int64(80)},
 	})
 	// The API server's admission plugins can have an older version of the namespace.
 	eventually(t, "the API server to allow the host name", func(ctx context.Context) error { return p.Client.Create(ctx, u) })

@@ -453,6 +453,14 @@ spec:
                   servicePort: 8080
                 description: Networking configures how clients reach the server.
                 properties:
+                  containerPort:
+                    default: 8080
+                    description: ContainerPort is the port that the server listens
+                      on.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1024
+                    type: integer
                   gatewayListener:
                     description: |-
                       GatewayListener is the Gateway that routes hostname to the server, as namespace/gateway or
@@ -469,8 +477,7 @@ spec:
                     type: string
                   servicePort:
                     default: 8080
-                    description: ServicePort is the port of the Service and of the
-                      container.
+                    description: ServicePort is the port of the Service.
                     format: int32
                     maximum: 65535
                     minimum: 1

@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/structpb"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -55,6 +56,11 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 func cause(conditions []composite.Condition) composite.Condition {
 	counted := slices.DeleteFunc(slices.Clone(conditions), func(c composite.Condition) bool { return c.Type == v1alpha1.TypeDatabaseCredentialCurrent })
 	return composite.Cause(counted, v1alpha1.ReasonConflict)
+}
+
+// failed returns a condition with the status False.
+func failed(conditionType, reason, format string, args ...any) composite.Condition {
+	return composite.Condition{Type: conditionType, Status: corev1.ConditionFalse, Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
 // Composition resource names. Crossplane finds existing composed resources by these names, so they
@@ -128,6 +134,8 @@ func (o *object) conditions() composite.Conditions {
 
 // isReady reports whether a managed resource is ready.
 func (o *object) isReady() bool { return o.conditions().AreTrue(xpv2.TypeReady, xpv2.TypeSynced) }
+
+func alwaysReady(*object) bool { return true }
 
 // A composer composes the resources of one composite.
 type composer struct {

@@ -41,8 +41,8 @@ type credential struct {
 // missing reports whether the Secret does not exist.
 func (c credential) missing() bool { return c.checked && c.exists.Status == corev1.ConditionFalse }
 
-// known reports whether the Deployment can be created.
-func (c credential) known() bool { return c.secret == "" || c.checked && !c.missing() }
+// permitsStart reports whether the Deployment can be created.
+func (c credential) permitsStart() bool { return c.secret == "" || c.checked && !c.missing() }
 
 // composeCredential composes the SecretCheck of the database's Secret.
 func (s *server) composeCredential() error {
@@ -64,13 +64,12 @@ func (s *server) composeCredential() error {
 	}
 	s.credential.secret = ref.Name
 	// The server does not depend on the result.
-	always := func(*object) bool { return true }
 	s.compose(resourceCredential, desired{
 		name: s.generatedName(resourceCredential, s.subject.Name),
 		spec: map[string]any{"forProvider": map[string]any{
 			"secretRef": map[string]any{"name": ref.Name}, "requiredKeys": []any{map[string]any{"name": ref.Key, "nonEmpty": false}},
 		}},
-	}, s.database.ready && s.namesFree(), always)
+	}, s.database.ready && s.namesFree(), alwaysReady)
 	if !s.applied[resourceCredential] {
 		return nil
 	}
@@ -100,12 +99,11 @@ func (s *server) password() *commonv1alpha1.LocalSecretKeySelector {
 // restartAnnotations returns the annotations of the Pod template. They change when the replicas
 // need the new credential, and it works.
 func (s *server) restartAnnotations() map[string]any {
-	o := s.observed[resourceDeployment]
-	if o == nil {
+	d := s.deployment
+	if d == nil {
 		return nil // New replicas read the current Secret.
 	}
-	d, _ := readDeployment(o)
-	restart := d.Spec.Template.Metadata.Annotations[annotationRestart]
+	restart := d.Spec.Template.Annotations[annotationRestart]
 	if c := s.credential; c.changedSince(d) && s.database.accepts(c) && s.in.Now.Sub(c.changedAt) >= settleTime {
 		restart = c.changedAt.UTC().Format(time.RFC3339)
 	}
@@ -118,7 +116,7 @@ func (s *server) restartAnnotations() map[string]any {
 // changedSince reports whether the data of the Secret has changed since the Deployment was created
 // or restarted for an earlier change.
 func (c credential) changedSince(d *deployment) bool {
-	created, restarted := composite.Time(d.Metadata.CreationTimestamp), composite.Time(d.Spec.Template.Metadata.Annotations[annotationRestart])
+	created, restarted := composite.Time(d.Metadata.CreationTimestamp), composite.Time(d.Spec.Template.Annotations[annotationRestart])
 	return c.changedAt.After(created) && c.changedAt.After(restarted)
 }
 
@@ -134,25 +132,21 @@ const messageCredential = "Waiting until all replicas run with the current crede
 // database's Secret. The TerdutServer is not ready while it waits.
 func (s *server) credentialCondition() composite.Condition {
 	const ct = v1alpha1.TypeDatabaseCredentialCurrent
-	c, o := s.credential, s.observed[resourceDeployment]
-	result := func(status corev1.ConditionStatus, reason, format string, args ...any) composite.Condition {
-		return composite.Condition{Type: ct, Status: status, Reason: reason, Message: fmt.Sprintf(format, args...)}
-	}
+	c := s.credential
 	switch {
 	case c.secret == "" && s.removed(resourceCredential):
 		return composite.Waiting(ct, messageRemoving)
 	case c.secret == "" && s.database.ready:
-		return result(corev1.ConditionTrue, v1alpha1.ReasonNoCredential, "The server logs in to the database without a Secret.")
+		return composite.Condition{
+			Type: ct, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNoCredential, Message: "The server logs in to the database without a Secret.",
+		}
 	case !c.checked:
 		return composite.Waiting(ct, messageCredential)
 	case c.missing():
-		return result(corev1.ConditionFalse, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
+		return failed(ct, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
 	case c.version == "":
-		return result(corev1.ConditionUnknown, string(c.exists.Reason), "%s", c.exists.Message)
-	case o == nil || !s.applied[resourceDeployment] || !deploymentRolledOut(o):
-		return composite.Waiting(ct, messageCredential)
-	}
-	if d, _ := readDeployment(o); c.changedSince(d) {
+		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: string(c.exists.Reason), Message: c.exists.Message}
+	case !s.applied[resourceDeployment] || !s.deployment.rolledOut() || c.changedSince(s.deployment):
 		return composite.Waiting(ct, messageCredential)
 	}
 	return composite.Available(ct)

@@ -60,9 +60,7 @@ func databaseWaits(format string, args ...any) database {
 }
 
 func databaseFailed(reason, format string, args ...any) database {
-	return database{condition: composite.Condition{
-		Type: v1alpha1.TypeDatabaseReady, Status: corev1.ConditionFalse, Reason: reason, Message: fmt.Sprintf(format, args...),
-	}}
+	return database{condition: failed(v1alpha1.TypeDatabaseReady, reason, format, args...)}
 }
 
 func dsn(user, host string, port int32, database string, sslMode postgresqlv1alpha1.SSLMode) string {
@@ -96,12 +94,10 @@ func (s *server) resolveDatabase() (err error) {
 // change: the replicas would restart without a database.
 func (s *server) resolveConnection() error {
 	s.connection = s.database.connection
-	o := s.observed[resourceDeployment]
-	if s.database.ready || o == nil {
+	d := s.deployment
+	if s.database.ready || d == nil {
 		return nil
 	}
-	d := &deployment{}
-	err := composite.Decode(o.manifest, d)
 	for _, container := range d.Spec.Template.Spec.Containers {
 		if container.Name != containerName {
 			continue
@@ -118,16 +114,14 @@ func (s *server) resolveConnection() error {
 		}
 	}
 	for _, v := range d.Spec.Template.Spec.Volumes {
-		if v.Name == volumeDatabase {
+		if v.Name == volumeDatabase && v.Secret != nil {
 			s.connection.caSecret = v.Secret.SecretName
 		}
 	}
 	ownDSN := slices.ContainsFunc(s.spec.Env, func(v v1alpha1.ServerEnvVar) bool { return v.Name == envDSN })
-	if err == nil && s.connection.dsn == "" && !ownDSN {
-		err = fmt.Errorf("container %q has no value for %s, and the database of the spec is not ready", containerName, envDSN)
-	}
-	if err != nil {
-		return fmt.Errorf("observed resource %q: %w", resourceDeployment, err)
+	if s.connection.dsn == "" && !ownDSN {
+		return fmt.Errorf("observed resource %q: container %q has no value for %s, and the database of the spec is not ready",
+			resourceDeployment, containerName, envDSN)
 	}
 	return nil
 }
@@ -237,25 +231,6 @@ func (t *tenant) composes(m composite.Meta) bool {
 	return m.ControlledBy(t.Metadata.UID)
 }
 
-// readsUser reports whether the replicas read the user name from a Secret, or do not exist yet.
-func (s *server) readsUser() bool {
-	o := s.observed[resourceDeployment]
-	if o == nil {
-		return true
-	}
-	d := &deployment{}
-	if composite.Decode(o.manifest, d) != nil {
-		return false // resolveConnection returns the error.
-	}
-	for _, container := range d.Spec.Template.Spec.Containers {
-		fromSecret := func(e corev1.EnvVar) bool { return e.Name == envUser && e.ValueFrom != nil }
-		if container.Name == containerName && slices.ContainsFunc(container.Env, fromSecret) {
-			return true
-		}
-	}
-	return false
-}
-
 // tenantDatabase returns the database of a Tenant.
 func (s *server) tenantDatabase(name string) (database, error) {
 	t, known, err := required[tenant](s, requiredTenant)
@@ -275,7 +250,7 @@ func (s *server) tenantDatabase(name string) (database, error) {
 
 	// Only the PGDatabase has the SSL mode and the CA certificates.
 	var consumer postgresqlv1alpha1.ConsumerObservation
-	var login, verifiedSecret string
+	var verifiedSecret string
 	for _, i := range s.in.Required[requiredTenantDatabase] {
 		d := &composite.Object[struct{}, postgresqlv1alpha1.PGDatabaseStatus]{}
 		if err := composite.Decode(i, d); err != nil {
@@ -284,7 +259,7 @@ func (s *server) tenantDatabase(name string) (database, error) {
 		// The object was selected by a label, which any user can set.
 		if t.composes(d.Metadata) {
 			o := d.Status.AtProvider
-			consumer, login, verifiedSecret = o.Consumer, o.Login, o.LoginVerifiedSecret
+			consumer, verifiedSecret = o.Consumer, o.LoginVerifiedSecret
 		}
 	}
 	if consumer.Host == "" {
@@ -292,14 +267,12 @@ func (s *server) tenantDatabase(name string) (database, error) {
 		out.tenant = t
 		return out, nil
 	}
-	c := connection{password: &commonv1alpha1.LocalSecretKeySelector{Name: st.SecretRef.Name, Key: keyPassword}}
-	user := st.Owner
-	// A rotation changes the user name, so replicas read it from the Secret. Replicas of an earlier
-	// version have it in the DSN. They change with the first rotation, because a change restarts them.
-	if s.readsUser() || login != "" && login != st.Owner {
-		user, c.username = "", &commonv1alpha1.LocalSecretKeySelector{Name: st.SecretRef.Name, Key: keyUsername}
+	c := connection{
+		dsn: dsn("", st.Host, st.Port, st.Database, consumer.SSLMode),
+		// A rotation changes the user name too, so replicas read it from the Secret.
+		username: &commonv1alpha1.LocalSecretKeySelector{Name: st.SecretRef.Name, Key: keyUsername},
+		password: &commonv1alpha1.LocalSecretKeySelector{Name: st.SecretRef.Name, Key: keyPassword},
 	}
-	c.dsn = dsn(user, st.Host, st.Port, st.Database, consumer.SSLMode)
 	if consumer.CABundle != "" {
 		c.caSecret = st.SecretRef.Name
 	}

@@ -6,8 +6,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 
-	corev1 "k8s.io/api/core/v1"
-
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
@@ -96,10 +94,8 @@ func (s *server) namesFree() bool {
 func (s *server) conflict(conditionType string, resources ...string) *composite.Condition {
 	for _, r := range resources {
 		if taken, _ := s.nameTaken(r); taken {
-			return &composite.Condition{
-				Type: conditionType, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonConflict,
-				Message: fmt.Sprintf("%s %q belongs to another owner: create the TerdutServer again with another name.", kinds[r].Kind, s.fixedNames()[r]),
-			}
+			return ptr.To(failed(conditionType, v1alpha1.ReasonConflict,
+				"%s %q belongs to another owner: create the TerdutServer again with another name.", kinds[r].Kind, s.fixedNames()[r]))
 		}
 	}
 	return nil

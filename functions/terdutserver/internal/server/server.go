@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -23,25 +24,26 @@ type server struct {
 	// connection of the replicas to their database.
 	connection connection
 	credential credential
-	// teams are the composition resource names of each team.
-	teams map[string][]string
+	// deployment is nil if it does not exist.
+	deployment *deployment
 }
 
 func composeServer(c *composer) (*composite.Composition, error) {
-	s := &server{composer: c, teams: map[string][]string{}}
+	s := &server{composer: c}
 	var err error
 	if s.spec, err = decodeSpec[v1alpha1.TerdutServerSpec](c.in.Composite); err != nil {
 		return nil, err
 	}
 	defaultServer(&s.spec)
 	s.labels = map[string]any{labelName: appName, labelInstance: s.subject.Name}
-	for _, step := range []func() error{s.resolveDatabase, s.resolveConnection, s.composeCredential} {
+	for _, step := range []func() error{s.readDeployment, s.resolveDatabase, s.resolveConnection, s.composeCredential} {
 		if err := step(); err != nil {
 			return nil, err
 		}
 	}
 	s.composeWorkload()
 	s.composeAccess()
+	s.composeRoute()
 	s.composeTeams()
 	credential := s.credentialCondition()
 	return &composite.Composition{
@@ -61,9 +63,9 @@ func (s *server) status() map[string]any {
 	}
 	var teams []any
 	for _, t := range s.spec.Teams {
-		team := map[string]any{"name": t.Name, "ready": s.teamReady(t.Name)}
-		if id := s.teamID(t.Name); id > 0 {
-			team["id"] = id
+		team := map[string]any{"name": t.Name, "ready": s.resources[prefixTerdutTeam+t.Name].Ready}
+		if o := s.observed[prefixTerdutTeam+t.Name]; o != nil && o.Status.TeamID > 0 {
+			team["id"] = o.Status.TeamID
 		}
 		teams = append(teams, team)
 	}
@@ -93,31 +95,27 @@ func (s *server) serverCondition() composite.Condition {
 	if c := s.conflict(ct, resourceService); c != nil {
 		return *c
 	}
-	d := s.observed[resourceDeployment]
+	d := s.deployment
 	switch {
 	case d == nil && s.credential.missing():
-		return composite.Condition{
-			Type: ct, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonNotFound,
-			Message: fmt.Sprintf("The server starts when Secret %q with the password of its database exists.", s.credential.secret),
-		}
+		return failed(ct, v1alpha1.ReasonNotFound, "The server starts when Secret %q with the password of its database exists.", s.credential.secret)
 	case d == nil:
 		return composite.Waiting(ct, "The server starts when its database is ready.")
 	case !s.serverReady():
-		if reason, message := deploymentFailure(d); reason != "" && s.applied[resourceDeployment] && s.applied[resourceService] {
-			return composite.Condition{Type: ct, Status: corev1.ConditionFalse, Reason: reason, Message: message}
+		if reason := d.failureReason(); reason != "" && s.applied[resourceDeployment] && s.applied[resourceService] {
+			return failed(ct, reason, "Deployment %q failed. See its conditions and its Pods.", d.Metadata.Name)
 		}
 		return composite.Waiting(ct, "Waiting until all replicas of Deployment %q run the current template and are available.", d.Metadata.Name)
 	case s.removed(resourceRoute):
 		return composite.Waiting(ct, messageRemoving)
 	case s.spec.Networking.GatewayListener == nil || s.resources[resourceRoute].Ready:
 		return composite.Available(ct)
+	case s.observed[resourceRoute] == nil && !s.resources[resourceBootstrap].Ready:
+		return composite.Waiting(ct, "The route is created when the server is bootstrapped.")
 	}
 	if r := s.observed[resourceRoute]; r != nil && s.applied[resourceRoute] {
-		if reason, waiting := routeProblem(r); !waiting {
-			return composite.Condition{
-				Type: ct, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonRouteRejected,
-				Message: fmt.Sprintf("The Gateway does not accept HTTPRoute %q: %s. See its status.", r.Metadata.Name, reason),
-			}
+		if _, reason := routeStatus(r); reason != "" {
+			return failed(ct, v1alpha1.ReasonRouteRejected, "The Gateway does not accept HTTPRoute %q: %s. See its status.", r.Metadata.Name, reason)
 		}
 	}
 	return composite.Waiting(ct, "Waiting until the Gateway accepts the route.")
@@ -165,4 +163,44 @@ func (s *server) bootstrapCondition() composite.Condition {
 		}
 	}
 	return composite.Waiting(ct, messageNoBootstrap)
+}
+
+// composeTeams composes one TerdutTeam for each team of the spec.
+func (s *server) composeTeams() {
+	server := oncallv1alpha1.ServerReference{Name: s.fixedNames()[resourceConfig]}
+	for _, t := range s.spec.Teams {
+		if t.DisplayName == nil {
+			t.DisplayName = &t.Name
+		}
+		resource := prefixTerdutTeam + t.Name
+		// The Team waits for the provider's account by itself.
+		s.compose(resource, desired{
+			name: s.generatedName(resource, s.subject.Name+"-"+t.Name), labels: map[string]any{labelTeam: t.Name},
+			spec: v1alpha1.TerdutTeamSpec{ServerRef: server, TeamSettings: t.TeamSettings},
+		}, s.applied[resourceConfig], func(o *object) bool {
+			return o.Status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue && o.Status.ObservedGeneration == o.Metadata.Generation
+		})
+	}
+}
+
+// teamsCondition is True when the server has all teams with their settings. Otherwise it has the
+// first problem of a team.
+func (s *server) teamsCondition() composite.Condition {
+	const ct = v1alpha1.TypeTeamsReady
+	ready := true
+	for _, t := range s.spec.Teams {
+		if problem := s.problem(ct, prefixTerdutTeam+t.Name); problem != nil {
+			return *problem
+		}
+		ready = ready && s.resources[prefixTerdutTeam+t.Name].Ready
+	}
+	for resource := range s.observed {
+		if strings.HasPrefix(resource, prefixTerdutTeam) && s.removed(resource) {
+			return composite.Waiting(ct, messageRemoving)
+		}
+	}
+	if !ready || !s.resources[resourceBootstrap].Ready || !s.applied[resourceConfig] {
+		return composite.Waiting(ct, "Waiting until the server has all teams with their settings.")
+	}
+	return composite.Available(ct)
 }

@@ -36,6 +36,7 @@ func decodeSpec[T any](xr *structpb.Struct) (T, error) {
 func defaultServer(spec *v1alpha1.TerdutServerSpec) {
 	spec.Replicas = cmp.Or(spec.Replicas, ptr.To[int32](1))
 	spec.Networking.ServicePort = cmp.Or(spec.Networking.ServicePort, ptr.To[int32](8080))
+	spec.Networking.ContainerPort = cmp.Or(spec.Networking.ContainerPort, 8080)
 	spec.PasswordLogin = cmp.Or(spec.PasswordLogin, ptr.To(true))
 	spec.AllowedTeams.Namespaces.From = cmp.Or(spec.AllowedTeams.Namespaces.From, oncallv1alpha1.NamespacesNone)
 	spec.DeletionPolicy = cmp.Or(spec.DeletionPolicy, commonv1alpha1.DeletionRetain)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -33,20 +34,16 @@ func composeTerdutTeam(c *composer) (*composite.Composition, error) {
 			c.labels[l] = v
 		}
 	}
-	t := team{
-		name: c.subject.Name, readable: c.subject.Name, label: cmp.Or(c.subject.Labels[labelTeam], c.subject.Name),
-		server: spec.ServerRef, TeamSettings: spec.TeamSettings,
-	}
-	resources := c.composeTeam(t)
+	resources := c.composeTeam(spec)
 
 	status := map[string]any{}
-	if o := c.observed[prefixTeam+t.name]; o != nil && o.Status.AtProvider.TeamID > 0 {
+	if o := c.observed[prefixTeam+c.subject.Name]; o != nil && o.Status.AtProvider.TeamID > 0 {
 		status["teamID"] = o.Status.AtProvider.TeamID
 	}
 	var integrations []any
 	for _, i := range spec.Integrations {
 		integrations = append(integrations, map[string]any{
-			"name": i.Name, "secretRef": map[string]any{"name": i.SecretName}, "ready": c.resources[prefixIntegration+t.name+"/"+i.Name].Ready,
+			"name": i.Name, "secretRef": map[string]any{"name": i.SecretName}, "ready": c.resources[prefixIntegration+c.subject.Name+"/"+i.Name].Ready,
 		})
 	}
 	if len(integrations) > 0 {
@@ -55,55 +52,43 @@ func composeTerdutTeam(c *composer) (*composite.Composition, error) {
 
 	ready := c.ready()
 	condition := composite.Available(v1alpha1.TypeTeamReady)
-	if problem := c.problem(resources); problem != nil {
+	if problem := c.problem(v1alpha1.TypeTeamReady, resources...); problem != nil {
 		condition = *problem
-		condition.Type = v1alpha1.TypeTeamReady
 	} else if !ready {
 		condition = composite.Waiting(v1alpha1.TypeTeamReady, "Waiting until the server has the team with all its settings.")
 	}
 	return &composite.Composition{Status: status, Conditions: []composite.Condition{condition}, Ready: ready}, nil
 }
 
-// A team whose managed resources are composed.
-type team struct {
-	v1alpha1.TeamSettings
-
-	// name in composition resource names, and default of the display name.
-	name string
-	// readable is the first part of the names of the managed resources.
-	readable string
-	label    string
-	server   oncallv1alpha1.ServerReference
-}
-
 // composeTeam composes the Team and, when that is ready, the other managed resources of a team. It
 // returns the composition resource names.
-func (c *composer) composeTeam(t team) []string {
+func (c *composer) composeTeam(t v1alpha1.TerdutTeamSpec) []string {
+	name := c.subject.Name
 	var resources []string
 	allowed := true
-	add := func(resource, readable string, labels map[string]any, forProvider any) {
+	add := func(resource, suffix string, labels map[string]any, forProvider any) {
 		resources = append(resources, resource)
 		c.compose(resource, desired{
-			name: c.generatedName(resource, t.readable+readable), labels: labels, spec: map[string]any{"forProvider": forProvider},
+			name: c.generatedName(resource, name+suffix), labels: labels, spec: map[string]any{"forProvider": forProvider},
 		}, allowed, (*object).isReady)
 	}
-	add(prefixTeam+t.name, "", map[string]any{labelTeam: t.label}, oncallv1alpha1.ServerTeamParameters{
-		DisplayName: cmp.Or(t.DisplayName, &t.name), OIDC: t.OIDC, ServerRef: &t.server,
+	add(prefixTeam+name, "", map[string]any{labelTeam: cmp.Or(c.subject.Labels[labelTeam], name)}, oncallv1alpha1.ServerTeamParameters{
+		DisplayName: cmp.Or(t.DisplayName, &name), OIDC: t.OIDC, ServerRef: &t.ServerRef,
 	})
-	allowed = c.resources[prefixTeam+t.name].Ready
-	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: c.generatedName(prefixTeam+t.name, t.readable)}}
+	allowed = c.resources[prefixTeam+name].Ready
+	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: c.generatedName(prefixTeam+name, name)}}
 	if e := t.Escalation; e != nil {
-		add(prefixPolicy+t.name, "", nil, oncallv1alpha1.EscalationPolicyParameters{
+		add(prefixPolicy+name, "", nil, oncallv1alpha1.EscalationPolicyParameters{
 			TeamParameters: ref, RepeatCount: e.RepeatCount, FallbackTopic: e.FallbackTopic, Levels: e.Levels,
 		})
 	}
 	for _, d := range t.DeadmanSwitches {
-		add(prefixSwitch+t.name+"/"+d.Name, names.Readable(d.Name), nil, oncallv1alpha1.DeadmanSwitchParameters{
+		add(prefixSwitch+name+"/"+d.Name, names.Readable(d.Name), nil, oncallv1alpha1.DeadmanSwitchParameters{
 			TeamParameters: ref, Name: &d.Name, Matcher: d.Matcher, Timeout: d.Timeout, Severity: d.Severity,
 		})
 	}
 	for _, i := range t.Integrations {
-		add(prefixIntegration+t.name+"/"+i.Name, names.Readable(i.Name), nil, oncallv1alpha1.IntegrationParameters{
+		add(prefixIntegration+name+"/"+i.Name, names.Readable(i.Name), nil, oncallv1alpha1.IntegrationParameters{
 			TeamParameters: ref, Name: &i.Name, Kind: i.Kind, SecretName: i.SecretName,
 		})
 	}
@@ -118,21 +103,21 @@ var temporary = []xpv2.ConditionReason{
 
 // problem returns the first condition of managed resources and TerdutTeams that is not True for a
 // reason that can need a user. It returns nil if there is none.
-func (c *composer) problem(resources []string) *composite.Condition {
+func (c *composer) problem(conditionType string, resources ...string) *composite.Condition {
 	for _, resource := range resources {
 		o := c.observed[resource]
 		if o == nil || !c.applied[resource] || c.resources[resource].Ready {
 			continue
 		}
-		who, conditionType := fmt.Sprintf("%s %q", o.Kind, o.Metadata.Name), xpv2.TypeReady
+		who, readyType := fmt.Sprintf("%s %q", o.Kind, o.Metadata.Name), xpv2.TypeReady
 		if o.Kind == v1alpha1.TerdutTeamGroupVersionKind.Kind {
-			conditionType = v1alpha1.TypeTeamReady // Crossplane sets Ready without a reason.
+			readyType = v1alpha1.TypeTeamReady // Crossplane sets Ready without a reason.
 		}
-		if ready, ok := o.conditions().Get(conditionType); ok && ready.Status != corev1.ConditionTrue && !slices.Contains(temporary, ready.Reason) {
-			return &composite.Condition{Status: ready.Status, Reason: string(ready.Reason), Message: who + ": " + ready.Message}
+		if ready, ok := o.conditions().Get(readyType); ok && ready.Status != corev1.ConditionTrue && !slices.Contains(temporary, ready.Reason) {
+			return &composite.Condition{Type: conditionType, Status: ready.Status, Reason: string(ready.Reason), Message: who + ": " + ready.Message}
 		}
 		if synced, ok := o.conditions().Get(xpv2.TypeSynced); ok && synced.Status != corev1.ConditionTrue {
-			return &composite.Condition{Status: corev1.ConditionFalse, Reason: string(synced.Reason), Message: who + " is not Synced; see its conditions."}
+			return ptr.To(failed(conditionType, string(synced.Reason), "%s is not Synced; see its conditions.", who))
 		}
 	}
 	return nil

@@ -41,18 +41,20 @@ const (
 	databaseDir = "/etc/terdut-server/database"
 )
 
-// composeWorkload composes the Deployment, the Service and, if the spec has a Gateway, the
-// HTTPRoute.
+// composeWorkload composes the Deployment and the Service.
 func (s *server) composeWorkload() {
-	allowed := s.database.ready && s.credential.known() && s.namesFree()
+	allowed := s.database.ready && s.credential.permitsStart() && s.namesFree()
 	s.composeDeployment(allowed)
-	always := func(*object) bool { return true }
 	s.compose(resourceService, desired{name: s.serviceName(), owners: s.bootstrapOwner(), spec: map[string]any{
 		"type":     "ClusterIP",
 		"selector": s.labels,
 		"ports":    []any{map[string]any{"name": portName, "protocol": "TCP", "port": s.spec.Networking.ServicePort, "targetPort": portName}},
-	}}, allowed, always)
+	}}, allowed, alwaysReady)
+}
 
+// composeRoute composes the HTTPRoute if the spec has a Gateway. The route is created after the
+// bootstrap: until then, anyone who can reach the server can become its administrator.
+func (s *server) composeRoute() {
 	n := s.spec.Networking
 	if n.GatewayListener == nil {
 		return
@@ -69,9 +71,9 @@ func (s *server) composeWorkload() {
 		"rules": []any{map[string]any{"backendRefs": []any{
 			map[string]any{"kind": kinds[resourceService].Kind, "name": s.serviceName(), "port": n.ServicePort},
 		}}},
-	}}, allowed, func(o *object) bool {
-		reason, _ := routeProblem(o)
-		return reason == ""
+	}}, s.resources[resourceBootstrap].Ready, func(o *object) bool {
+		accepted, _ := routeStatus(o)
+		return accepted
 	})
 }
 
@@ -89,8 +91,8 @@ func (s *server) bootstrapOwner() []any {
 	}}
 }
 
-// composeDeployment composes the Deployment. Its Pods are hardened and have no access to the API
-// server.
+// composeDeployment composes the Deployment. Its Pods meet the Pod Security Standard "restricted"
+// and have no access to the API server.
 func (s *server) composeDeployment(allowed bool) {
 	sc := s.spec.SecurityContext
 	podSecurity := map[string]any{"runAsNonRoot": true, "seccompProfile": map[string]any{"type": "RuntimeDefault"}}
@@ -111,8 +113,10 @@ func (s *server) composeDeployment(allowed bool) {
 		"name":         containerName,
 		"image":        s.image(),
 		"env":          s.env(),
-		"ports":        []any{map[string]any{"name": portName, "containerPort": s.spec.Networking.ServicePort, "protocol": "TCP"}},
+		"ports":        []any{map[string]any{"name": portName, "containerPort": s.spec.Networking.ContainerPort, "protocol": "TCP"}},
 		"volumeMounts": mounts,
+		// The server has 5 minutes to migrate its database before it must listen.
+		"startupProbe": map[string]any{"tcpSocket": map[string]any{"port": portName}, "periodSeconds": 2, "failureThreshold": 150},
 		"readinessProbe": map[string]any{
 			"httpGet": map[string]any{"path": "/healthz", "port": portName}, "periodSeconds": 5, "failureThreshold": 3,
 		},
@@ -153,7 +157,7 @@ func (s *server) composeDeployment(allowed bool) {
 			"replicas": s.spec.Replicas, "selector": map[string]any{"matchLabels": s.labels},
 			"template": map[string]any{"metadata": metadata, "spec": pod},
 		},
-	}, allowed, deploymentReady)
+	}, allowed, func(*object) bool { return s.deployment.available() })
 }
 
 func (s *server) image() string {
@@ -172,7 +176,7 @@ func (s *server) image() string {
 // others of the same name.
 func (s *server) env() []corev1.EnvVar {
 	e := environment{}
-	e.set("TERDUT_LISTEN_ADDR", fmt.Sprintf(":%d", *s.spec.Networking.ServicePort))
+	e.set("TERDUT_LISTEN_ADDR", fmt.Sprintf(":%d", s.spec.Networking.ContainerPort))
 	if h := s.spec.Networking.Hostname; h != nil {
 		e.set("TERDUT_BASE_URL", "https://"+*h)
 	} else {
@@ -256,88 +260,68 @@ func optional[T ~string](e *environment, name string, value *T) {
 	}
 }
 
-// A deployment has the fields that the function reads from a Deployment.
-type deployment = composite.Object[struct {
-	Replicas int32 `json:"replicas"`
-	Paused   bool  `json:"paused"`
-	Template struct {
-		Metadata composite.Meta `json:"metadata"`
-		Spec     struct {
-			Containers []struct {
-				Name string          `json:"name"`
-				Env  []corev1.EnvVar `json:"env"`
-			} `json:"containers"`
-			Volumes []struct {
-				Name   string `json:"name"`
-				Secret struct {
-					SecretName string `json:"secretName"`
-				} `json:"secret"`
-			} `json:"volumes"`
-		} `json:"spec"`
-	} `json:"template"`
-}, appsv1.DeploymentStatus]
+// A deployment is the observed Deployment.
+type deployment composite.Object[appsv1.DeploymentSpec, appsv1.DeploymentStatus]
 
-// readDeployment returns an observed Deployment, and whether its controller has processed the
-// current spec.
-func readDeployment(o *object) (d *deployment, current bool) {
-	d = &deployment{}
-	if err := composite.Decode(o.manifest, d); err != nil {
-		return d, false
+func (s *server) readDeployment() error {
+	if o := s.observed[resourceDeployment]; o != nil {
+		s.deployment = &deployment{}
+		if err := composite.Decode(o.manifest, s.deployment); err != nil {
+			return fmt.Errorf("observed resource %q: %w", resourceDeployment, err)
+		}
 	}
-	return d, d.Metadata.Generation > 0 && d.Status.ObservedGeneration == d.Metadata.Generation
+	return nil
 }
 
-// deploymentReady reports whether all replicas run the current template and are available, and no
-// others exist.
-func deploymentReady(o *object) bool {
-	d, current := readDeployment(o)
-	st, want := d.Status, d.Spec.Replicas
-	return current && st.UpdatedReplicas == want && st.AvailableReplicas == want && st.Replicas == want
+// statusCurrent reports whether the status describes the current spec.
+func (d *deployment) statusCurrent() bool {
+	return d.Metadata.Generation > 0 && d.Status.ObservedGeneration == d.Metadata.Generation
 }
 
-// deploymentRolledOut reports whether all existing replicas run the current template, available or
-// not.
-func deploymentRolledOut(o *object) bool {
-	d, current := readDeployment(o)
-	return current && d.Status.UpdatedReplicas == d.Status.Replicas
+// rolledOut reports whether all existing replicas run the current template, available or not.
+func (d *deployment) rolledOut() bool {
+	return d.statusCurrent() && d.Status.UpdatedReplicas == d.Status.Replicas
 }
 
-// deploymentFailure returns why the replicas of a Deployment do not start, or an empty reason.
-func deploymentFailure(o *object) (reason, message string) {
-	d, current := readDeployment(o)
+// available reports whether exactly the desired replicas are rolled out and available.
+func (d *deployment) available() bool {
+	want := ptr.Deref(d.Spec.Replicas, 1)
+	return d.rolledOut() && d.Status.Replicas == want && d.Status.AvailableReplicas == want
+}
+
+// failureReason returns why the replicas do not start, or an empty string.
+func (d *deployment) failureReason() string {
 	for _, c := range d.Status.Conditions {
 		failed := c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue ||
 			c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse
-		if current && failed && c.Reason != "" {
-			return c.Reason, fmt.Sprintf("Deployment %q failed. See its conditions and its Pods.", o.Metadata.Name)
+		if d.statusCurrent() && failed && c.Reason != "" {
+			return c.Reason
 		}
 	}
-	return "", ""
+	return ""
 }
 
-// routeProblem returns why the Gateway does not accept an HTTPRoute, or an empty reason. Waiting is
-// true if the Gateway has not processed the current spec.
-func routeProblem(o *object) (reason string, waiting bool) {
+// routeStatus reports whether the Gateway accepts an HTTPRoute. The rejection is empty until the
+// Gateway has processed the current spec.
+func routeStatus(o *object) (accepted bool, rejection string) {
 	r := &composite.Object[struct{}, struct {
 		Parents []struct {
 			Conditions []metav1.Condition `json:"conditions"`
 		} `json:"parents"`
 	}]{}
 	if err := composite.Decode(o.manifest, r); err != nil || len(r.Status.Parents) == 0 {
-		return "Pending", true
+		return false, ""
 	}
+	accepted = true
 	for _, p := range r.Status.Parents {
 		for _, conditionType := range []string{"Accepted", "ResolvedRefs"} {
 			switch c := meta.FindStatusCondition(p.Conditions, conditionType); {
 			case c == nil || c.ObservedGeneration != r.Metadata.Generation:
-				waiting = true
+				accepted = false
 			case c.Status != metav1.ConditionTrue:
-				return c.Reason, false
+				return false, c.Reason
 			}
 		}
 	}
-	if waiting {
-		return "Pending", true
-	}
-	return "", false
+	return accepted, ""
 }

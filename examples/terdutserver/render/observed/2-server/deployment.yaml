@@ -8,7 +8,7 @@ metadata:
   annotations:
     crossplane.io/composition-resource-name: deployment
     deployment.kubernetes.io/revision: "1"
-    terdut.ryuvia.com/desired: a94fca2e0052d642ce12ca5f6be253fd
+    terdut.ryuvia.com/desired: 482507c44eb089fb3ba7912a62d2edd8
   labels:
     app.kubernetes.io/instance: terdut
     app.kubernetes.io/name: terdut-server
@@ -32,7 +32,12 @@ spec:
         - name: TERDUT_BASE_URL
           value: http://terdut.oncall.svc:8080
         - name: TERDUT_DATABASE_DSN
-          value: postgres://oncall_terdut@postgresql.databases.svc:5432/oncall_terdut?sslmode=verify-full
+          value: postgres://postgresql.databases.svc:5432/oncall_terdut?sslmode=verify-full
+        - name: PGUSER
+          valueFrom:
+            secretKeyRef:
+              key: username
+              name: terdut-db
         - name: PGPASSWORD
           valueFrom:
             secretKeyRef:
@@ -66,6 +71,11 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
           runAsNonRoot: true
+        startupProbe:
+          failureThreshold: 150
+          periodSeconds: 2
+          tcpSocket:
+            port: http
         volumeMounts:
         - mountPath: /tmp
           name: tmp

@@ -98,7 +98,7 @@ kind: Deployment
 metadata:
   annotations:
     crossplane.io/composition-resource-name: deployment
-    terdut.ryuvia.com/desired: 79c0193065533125a3000c747ec9b4f7
+    terdut.ryuvia.com/desired: 482507c44eb089fb3ba7912a62d2edd8
   labels:
     app.kubernetes.io/instance: terdut
     app.kubernetes.io/name: terdut-server
@@ -171,6 +171,11 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
           runAsNonRoot: true
+        startupProbe:
+          failureThreshold: 150
+          periodSeconds: 2
+          tcpSocket:
+            port: http
         volumeMounts:
         - mountPath: /tmp
           name: tmp
