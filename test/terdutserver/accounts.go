@@ -3,134 +3,102 @@ package terdutserver
 import (
 	"net/http"
 	"slices"
-	"time"
 )
 
-// issued is a new key. The server shows it only once.
-type issued struct {
-	ID   int64  `json:"id"`
-	Name string `json:"name,omitempty"`
-	Key  string `json:"key"`
+// An issuedKey is a new key. The server shows it only once.
+type issuedKey struct {
+	ID  int64  `json:"id"`
+	Key string `json:"key"`
 }
 
-func bootstrap(c *call) (response, error) {
+// issue creates a key and stores its hash.
+func (s *State) issue(k Key) issuedKey {
+	secret := newKey()
+	k.ID, k.Hash = s.next("key"), hash(secret)
+	s.Keys = append(s.Keys, k)
+	return issuedKey{ID: k.ID, Key: secret}
+}
+
+func (s *State) addUser(username, email string) User {
+	u := User{ID: s.next("user"), Username: username, Email: email}
+	s.Users = append(s.Users, u)
+	return u
+}
+
+func bootstrap(c *call) response {
 	if len(c.Users) > 0 {
-		return response{}, refuse(http.StatusForbidden, "the server is already bootstrapped")
+		return refuse(http.StatusForbidden, "the server is already bootstrapped")
 	}
-	in, err := decode[User](c)
-	if err != nil {
-		return response{}, err
+	var in User
+	if !c.decode(&in) || in.Username == "" || in.Email == "" {
+		return invalid("username and email are required")
 	}
-	if in.Username == "" || in.Email == "" {
-		return response{}, refuse(http.StatusBadRequest, "username and email are required")
-	}
-	u := User{ID: c.next("user"), Username: in.Username, Email: in.Email}
-	c.Users = append(c.Users, u)
-	k, secret := c.mint(Key{UserID: u.ID})
-	return response{status: http.StatusCreated, body: map[string]any{
-		"user": u, "api_key": issued{ID: k.ID, Name: "bootstrap", Key: secret},
-	}}, nil
+	u := c.addUser(in.Username, in.Email)
+	return created(object{"user": u, "api_key": c.issue(Key{UserID: u.ID})})
 }
 
-func listUsers(c *call) (response, error) { return listed(c, c.Users) }
+func listUsers(c *call) response { return listed(c, c.Users) }
 
-func listAccounts(c *call) (response, error) {
-	return listed(c, named(c, c.ServiceAccounts, func(a ServiceAccount) string { return a.Name }))
+func listAccounts(c *call) response {
+	if c.variant.StrictTeamKeys && c.caller.account.Scope == ScopeTeam {
+		return forbidden
+	}
+	return search(c, c.ServiceAccounts, func(a ServiceAccount) string { return a.Name })
 }
 
-func createAccount(c *call) (response, error) {
-	in, err := decode[ServiceAccount](c)
-	if err != nil {
-		return response{}, err
-	}
+func createAccount(c *call) response {
+	var in ServiceAccount
 	switch {
-	case in.Name == "":
-		return response{}, refuse(http.StatusBadRequest, "name is required")
-	case in.Scope == ScopeInstance && in.TeamID != 0:
-		return response{}, refuse(http.StatusBadRequest, "an instance-scoped service account has no team")
-	case in.Scope == ScopeTeam && c.team(in.TeamID) == nil:
-		return response{}, refuse(http.StatusBadRequest, "there is no team %d", in.TeamID)
+	case !c.decode(&in) || in.Name == "":
+		return invalid("name is required")
 	case in.Scope != ScopeInstance && in.Scope != ScopeTeam:
-		return response{}, refuse(http.StatusBadRequest, "scope must be instance or team")
-	}
-	if old := find(c.ServiceAccounts, func(a *ServiceAccount) bool { return a.Name == in.Name }); old != nil {
-		return response{}, refuse(http.StatusConflict, "service account %d has this name", old.ID)
+		return invalid("scope must be instance or team")
+	case in.Scope == ScopeInstance && in.TeamID != 0, in.Scope == ScopeTeam && c.teamByID(in.TeamID) == nil:
+		return invalid("team_id must be that of a team, and is only for the scope team")
+	case slices.ContainsFunc(c.ServiceAccounts, func(a ServiceAccount) bool { return a.Name == in.Name }):
+		return refuse(http.StatusConflict, "another service account has this name")
 	}
 	in.ID = c.next("service-account")
 	c.ServiceAccounts = append(c.ServiceAccounts, in)
-	if c.variant.Keys == KeyNone {
-		return response{status: http.StatusCreated, body: in}, nil
+	out, key := object{"id": in.ID, "name": in.Name, "scope": in.Scope, "team_id": in.TeamID}, Key{AccountID: in.ID}
+	switch c.variant.Keys {
+	case KeyNone:
+	case KeyText:
+		out["key"] = c.issue(key).Key
+	case KeyAPIKey:
+		out["api_key"] = c.issue(key)
+	case KeyNested:
+		out = object{"service_account": in, "api_key": c.issue(key)}
+	default:
+		out["key"] = c.issue(key)
 	}
-	k, secret := c.mint(Key{AccountID: in.ID})
-	return response{status: http.StatusCreated, body: struct {
-		ServiceAccount
-
-		Key issued `json:"key"`
-	}{in, issued{ID: k.ID, Key: secret}}}, nil
+	return created(out)
 }
 
-// accountOf returns the service account in the path.
-func (c *call) accountOf() (*ServiceAccount, error) {
-	if a := c.account(id(c.r, "account")); a != nil {
-		return a, nil
-	}
-	return nil, refuse(http.StatusNotFound, "there is no such service account")
+func deleteAccount(c *call) response { return c.removeAccount(c.account.ID) }
+
+// removeAccount deletes an account with its keys.
+func (c *call) removeAccount(id int64) response {
+	remove(&c.Keys, func(k Key) bool { return k.AccountID == id })
+	return remove(&c.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })
 }
 
-func deleteAccount(c *call) (response, error) {
-	a, err := c.accountOf()
-	if err != nil {
-		return response{}, err
-	}
-	c.dropAccount(a.ID)
-	return response{status: http.StatusNoContent}, nil
+func listKeys(c *call) response {
+	return listed(c, filter(c.Keys, func(k Key) bool { return k.AccountID == c.account.ID }))
 }
 
-// dropAccount deletes an account with its keys.
-func (s *State) dropAccount(account int64) {
-	s.ServiceAccounts = slices.DeleteFunc(s.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == account })
-	s.Keys = slices.DeleteFunc(s.Keys, func(k Key) bool { return k.AccountID == account })
+func createKey(c *call) response {
+	var in struct{ Name string }
+	if c.variant.KeyNames && (!c.decode(&in) || in.Name == "") {
+		return invalid("name is required")
+	}
+	key := c.issue(Key{AccountID: c.account.ID})
+	if c.variant.Keys == KeyAPIKey || c.variant.Keys == KeyNested {
+		return created(object{"api_key": key})
+	}
+	return created(key)
 }
 
-func listKeys(c *call) (response, error) {
-	a, err := c.accountOf()
-	if err != nil {
-		return response{}, err
-	}
-	type shown struct {
-		ID      int64     `json:"id"`
-		Created time.Time `json:"created_at"`
-	}
-	var keys []shown
-	for _, k := range c.Keys {
-		if k.AccountID == a.ID {
-			keys = append(keys, shown{k.ID, k.Created})
-		}
-	}
-	return listed(c, keys)
-}
-
-func createKey(c *call) (response, error) {
-	a, err := c.accountOf()
-	if err != nil {
-		return response{}, err
-	}
-	if in, err := decode[issued](c); c.variant.KeyNames && (err != nil || in.Name == "") {
-		return response{}, refuse(http.StatusBadRequest, "name is required")
-	}
-	k, secret := c.mint(Key{AccountID: a.ID})
-	return response{status: http.StatusCreated, body: issued{ID: k.ID, Key: secret}}, nil
-}
-
-func deleteKey(c *call) (response, error) {
-	a, err := c.accountOf()
-	if err != nil {
-		return response{}, err
-	}
-	n := len(c.Keys)
-	c.Keys = slices.DeleteFunc(c.Keys, func(k Key) bool { return k.AccountID == a.ID && k.ID == id(c.r, "id") })
-	if len(c.Keys) == n {
-		return response{}, refuse(http.StatusNotFound, "there is no such key")
-	}
-	return response{status: http.StatusNoContent}, nil
+func deleteKey(c *call) response {
+	return remove(&c.Keys, func(k Key) bool { return k.AccountID == c.account.ID && k.ID == c.id("id") })
 }

@@ -1,61 +1,52 @@
 package terdutserver
 
 import (
-	"net/http"
+	"math/rand/v2"
 	"time"
 )
 
-func getPolicy(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	p := c.Policies[t.ID]
-	if p.Levels == nil {
+func getPolicy(c *call) response {
+	p := c.Policies[c.team.ID]
+	switch empty := len(p.Levels) == 0; {
+	case empty && c.variant.NoEmptyPolicy:
+		return notFound
+	case empty && c.variant.NoEmptyLevels:
+		return ok(object{"repeat_count": p.RepeatCount, "fallback_topic": p.FallbackTopic})
+	case empty:
 		p.Levels = []Level{}
+	case c.modes.Shuffle:
+		shuffle(rand.Uint64(), p.Levels)
+		for _, l := range p.Levels {
+			shuffle(rand.Uint64(), l.Targets)
+		}
 	}
-	if c.modes.Shuffle {
-		p = shuffled(p)
-	}
-	return response{status: http.StatusOK, body: p}, nil
+	return ok(p)
 }
 
-func setPolicy(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	p, err := decode[Policy](c)
-	if err != nil {
-		return response{}, err
-	}
-	if p.RepeatCount < 0 {
-		return response{}, refuse(http.StatusBadRequest, "repeat_count must not be negative")
+func setPolicy(c *call) response {
+	var p Policy
+	if !c.decode(&p) || p.RepeatCount < 0 {
+		return invalid("repeat_count must not be negative")
 	}
 	for i := range p.Levels {
 		l := &p.Levels[i]
 		l.Position = i + 1
-		if l.Timeout, err = duration(l.Timeout); err != nil {
-			return response{}, err
+		if !normalizeTimeout(&l.Timeout) {
+			return invalid("timeout must be a positive number of whole seconds")
 		}
-		for _, target := range l.Targets {
-			switch {
-			case target.Kind == "oncall" && target.UserID == 0:
-			case target.Kind == "user" && c.user(target.UserID) != nil:
-			default:
-				return response{}, refuse(http.StatusBadRequest, "level %d has a target that is neither who is on call nor a user", i+1)
+		for _, t := range l.Targets {
+			if t != (Target{Kind: "oncall"}) && (t.Kind != "user" || c.userByID(t.UserID) == nil) {
+				return invalid("a target must be oncall or an existing user")
 			}
 		}
 	}
-	c.Policies[t.ID] = p
-	return response{status: http.StatusOK, body: p}, nil
+	c.Policies[c.team.ID] = p
+	return ok(p)
 }
 
-// duration returns a duration in the notation of the server. It must be in whole seconds.
-func duration(s string) (string, error) {
-	d, err := time.ParseDuration(s)
-	if err != nil || d <= 0 || d%time.Second != 0 {
-		return "", refuse(http.StatusBadRequest, "timeout must be a positive number of whole seconds")
-	}
-	return d.String(), nil
+// normalizeTimeout converts a timeout to the notation of the server, and reports whether it is valid.
+func normalizeTimeout(timeout *string) bool {
+	d, err := time.ParseDuration(*timeout)
+	*timeout = d.String()
+	return err == nil && d > 0 && d%time.Second == 0
 }

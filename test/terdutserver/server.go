@@ -7,7 +7,9 @@
 package terdutserver
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -40,12 +42,12 @@ type Server struct {
 	log     *slog.Logger
 	mux     *http.ServeMux
 	variant Variant
+	baseURL string
 
 	http     *http.Server
 	listener net.Listener
 
 	mu       sync.Mutex
-	baseURL  string
 	faults   []*Fault
 	modes    Modes
 	requests []Request
@@ -53,32 +55,29 @@ type Server struct {
 
 // New returns a server that does not listen.
 func New(o Options) *Server {
-	s := &Server{log: o.Log, variant: o.Variant, baseURL: strings.TrimRight(o.BaseURL, "/"), store: &memory{state: newState()}}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
+	s := &Server{
+		store:   store{dsn: o.DatabaseDSN, memory: []byte("{}")},
+		log:     cmp.Or(o.Log, slog.New(slog.DiscardHandler)),
+		mux:     http.NewServeMux(),
+		variant: o.Variant,
+		baseURL: strings.TrimRight(o.BaseURL, "/"),
 	}
-	if o.DatabaseDSN != "" {
-		s.store = &database{dsn: o.DatabaseDSN}
+	for pattern := range routes {
+		s.mux.HandleFunc(pattern, s.serve)
 	}
-	s.mux = s.routes()
 	return s
 }
 
 // Start starts a server that listens. It does not wait for its database: /healthz returns 503 until
 // that is available.
 func Start(o Options) (*Server, error) {
-	if o.Addr == "" {
-		o.Addr = "127.0.0.1:0"
-	}
 	s := New(o)
-	l, err := net.Listen("tcp", o.Addr)
+	l, err := net.Listen("tcp", cmp.Or(o.Addr, "127.0.0.1:0"))
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen on %q: %w", o.Addr, err)
 	}
 	s.listener = l
-	if s.baseURL == "" {
-		s.baseURL = s.URL()
-	}
+	s.baseURL = cmp.Or(s.baseURL, s.URL())
 	s.http = &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second}
 	go func() {
 		if err := s.http.Serve(l); !errors.Is(err, http.ErrServerClosed) {
@@ -102,24 +101,24 @@ func (s *Server) Close() {
 // Snapshot returns a copy of the state, without hashes of keys.
 func (s *Server) Snapshot(ctx context.Context) (*State, error) {
 	var c *State
-	err := s.store.view(ctx, func(st *State) error {
-		c = st.clone()
+	err := s.store.transact(ctx, false, func(st *State) bool {
+		c = st
 		for i := range c.Keys {
 			c.Keys[i].Hash = ""
 		}
 		for i := range c.Integrations {
 			c.Integrations[i].Hash = ""
 		}
-		return nil
+		return false
 	})
 	return c, err
 }
 
 // Edit changes the state without the API.
 func (s *Server) Edit(ctx context.Context, f func(*State)) error {
-	return s.store.update(ctx, func(st *State) error {
+	return s.store.transact(ctx, true, func(st *State) bool {
 		f(st)
-		return nil
+		return true
 	})
 }
 
@@ -129,22 +128,23 @@ func (s *Server) Forget(ctx context.Context) error {
 }
 
 // AddUser adds a user and returns the id. A server with users cannot be bootstrapped.
-func (s *Server) AddUser(ctx context.Context, username, email string) (int64, error) {
-	var id int64
-	err := s.Edit(ctx, func(st *State) {
-		id = st.next("user")
-		st.Users = append(st.Users, User{ID: id, Username: username, Email: email})
-	})
+func (s *Server) AddUser(ctx context.Context, username, email string) (id int64, err error) {
+	err = s.Edit(ctx, func(st *State) { id = st.addUser(username, email).ID })
 	return id, err
 }
 
 // AddAdmin adds a user and returns an administrator's key.
-func (s *Server) AddAdmin(ctx context.Context, username string) (string, error) {
-	id, err := s.AddUser(ctx, username, username+"@terdut.example")
-	if err != nil {
-		return "", err
-	}
-	var key string
-	err = s.Edit(ctx, func(st *State) { _, key = st.mint(Key{UserID: id}) })
+func (s *Server) AddAdmin(ctx context.Context, username string) (key string, err error) {
+	err = s.Edit(ctx, func(st *State) { key = st.issue(Key{UserID: st.addUser(username, username+"@terdut.example").ID}).Key })
 	return key, err
+}
+
+// ServeState responds with a Snapshot, for tests in another process. It needs no key.
+func (s *Server) ServeState(w http.ResponseWriter, r *http.Request) {
+	st, err := s.Snapshot(r.Context())
+	if err != nil {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	_ = json.NewEncoder(w).Encode(st) // The client can have disconnected.
 }

@@ -4,8 +4,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
-	"time"
+	"slices"
 )
 
 // Scopes of service accounts.
@@ -30,10 +29,9 @@ type State struct {
 
 // A User of the server.
 type User struct {
-	ID        int64  `json:"id"`
-	Username  string `json:"username"`
-	Email     string `json:"email"`
-	NtfyTopic string `json:"ntfy_topic,omitempty"`
+	ID       int64  `json:"id"`
+	Username string `json:"username"`
+	Email    string `json:"email"`
 }
 
 // A ServiceAccount has keys for machines.
@@ -47,11 +45,10 @@ type ServiceAccount struct {
 // A Key belongs to a user, who is an administrator, or to a service account. Only its hash is
 // stored.
 type Key struct {
-	ID        int64     `json:"id"`
-	UserID    int64     `json:"user_id,omitempty"`
-	AccountID int64     `json:"account_id,omitempty"`
-	Created   time.Time `json:"created_at"`
-	// Hash of the key. Snapshot removes it.
+	ID        int64 `json:"id"`
+	UserID    int64 `json:"user_id,omitempty"`
+	AccountID int64 `json:"account_id,omitempty"`
+	// Hash of the key. Responses and snapshots do not have it.
 	Hash string `json:"hash"`
 }
 
@@ -100,7 +97,7 @@ type Integration struct {
 	TeamID int64  `json:"team_id"`
 	Kind   string `json:"kind"`
 	Name   string `json:"name"`
-	// Hash of the key. Snapshot removes it.
+	// Hash of the key. Responses and snapshots do not have it.
 	Hash string `json:"hash"`
 	// Alerts is the number of received alerts.
 	Alerts int `json:"alerts"`
@@ -110,51 +107,33 @@ func newState() *State {
 	return &State{Sequences: map[string]int64{}, Policies: map[int64]Policy{}}
 }
 
-func (s *State) clone() *State {
-	b, err := json.Marshal(s)
-	if err != nil {
-		panic("cannot encode state") // It has no type that could fail.
-	}
-	c := newState()
-	if err := json.Unmarshal(b, c); err != nil {
-		panic("cannot decode state") // As above.
-	}
-	return c
-}
-
 // next returns a new id for a kind of object.
 func (s *State) next(kind string) int64 {
 	s.Sequences[kind]++
 	return s.Sequences[kind]
 }
 
-func (s *State) team(id int64) *Team {
-	return find(s.Teams, func(t *Team) bool { return t.ID == id })
+func (s *State) teamByID(id int64) *Team {
+	return find(s.Teams, func(t Team) bool { return t.ID == id })
 }
 
-func (s *State) account(id int64) *ServiceAccount {
-	return find(s.ServiceAccounts, func(a *ServiceAccount) bool { return a.ID == id })
+func (s *State) accountByID(id int64) *ServiceAccount {
+	return find(s.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })
 }
 
-func (s *State) user(id int64) *User {
-	return find(s.Users, func(u *User) bool { return u.ID == id })
+func (s *State) userByID(id int64) *User {
+	return find(s.Users, func(u User) bool { return u.ID == id })
 }
 
-// mint creates a key and stores its hash.
-func (s *State) mint(k Key) (Key, string) {
-	secret := newKey()
-	k.ID, k.Hash, k.Created = s.next("key"), hash(secret), time.Now().UTC().Truncate(time.Second)
-	s.Keys = append(s.Keys, k)
-	return k, secret
-}
-
-func find[T any](list []T, is func(*T) bool) *T {
-	for i := range list {
-		if is(&list[i]) {
-			return &list[i]
-		}
+func find[T any](list []T, match func(T) bool) *T {
+	if i := slices.IndexFunc(list, match); i >= 0 {
+		return &list[i]
 	}
 	return nil
+}
+
+func filter[T any](list []T, match func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(v T) bool { return !match(v) })
 }
 
 // newKey returns 64 random hexadecimal characters.

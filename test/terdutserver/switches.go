@@ -1,87 +1,47 @@
 package terdutserver
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
 )
 
-func listSwitches(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	var list []Switch
-	for _, v := range c.Switches {
-		if v.TeamID == t.ID {
-			list = append(list, v)
-		}
-	}
-	return listed(c, list)
+func (c *call) hasSwitch(v Switch) bool      { return v.TeamID == c.team.ID }
+func (c *call) isSwitchInPath(v Switch) bool { return c.hasSwitch(v) && v.ID == c.id("id") }
+
+func listSwitches(c *call) response { return listed(c, filter(c.Switches, c.hasSwitch)) }
+
+func createSwitch(c *call) response {
+	c.Switches = append(c.Switches, Switch{ID: c.next("switch")})
+	return c.setSwitch(&c.Switches[len(c.Switches)-1], http.StatusCreated)
 }
 
-// switchIn returns the switch in the body of a request, in the form that the server stores.
-func (c *call) switchIn(team int64) (Switch, error) {
-	v, err := decode[Switch](c)
-	if err != nil {
-		return v, err
+func updateSwitch(c *call) response {
+	if v := find(c.Switches, c.isSwitchInPath); v != nil {
+		return c.setSwitch(v, http.StatusOK)
 	}
-	if v.Timeout, err = duration(v.Timeout); err != nil {
-		return v, err
+	return notFound
+}
+
+func deleteSwitch(c *call) response { return remove(&c.Switches, c.isSwitchInPath) }
+
+// setSwitch replaces all settings of a switch with those in the request.
+func (c *call) setSwitch(v *Switch, status int) response {
+	var in Switch
+	if !c.decode(&in) || !normalizeTimeout(&in.Timeout) {
+		return invalid("timeout must be a positive number of whole seconds")
 	}
-	canonical, ok := canonicalMatcher(v.Matcher)
-	if !ok {
-		return v, refuse(http.StatusBadRequest, "matcher must be a list of label=value")
-	}
-	v.TeamID, v.Name = team, c.fold(v.Name)
-	if v.Name == "" {
-		v.Name = canonical
+	canonical, valid := canonicalMatcher(in.Matcher)
+	if !valid {
+		return invalid("matcher must be a list of label=value")
 	}
 	if c.modes.FoldMatchers {
-		v.Matcher = canonical
+		in.Matcher = canonical
 	}
-	return v, nil
-}
-
-func createSwitch(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	v, err := c.switchIn(t.ID)
-	if err != nil {
-		return response{}, err
-	}
-	v.ID = c.next("switch")
-	c.Switches = append(c.Switches, v)
-	return response{status: http.StatusCreated, body: v}, nil
-}
-
-func updateSwitch(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	old := find(c.Switches, func(v *Switch) bool { return v.TeamID == t.ID && v.ID == id(c.r, "id") })
-	if old == nil {
-		return response{}, refuse(http.StatusNotFound, "there is no such switch")
-	}
-	v, err := c.switchIn(t.ID)
-	if err != nil {
-		return response{}, err
-	}
-	v.ID = old.ID
-	*old = v
-	return response{status: http.StatusOK, body: v}, nil
-}
-
-func deleteSwitch(c *call) (response, error) {
-	n, team := len(c.Switches), id(c.r, "team")
-	c.Switches = slices.DeleteFunc(c.Switches, func(v Switch) bool { return v.TeamID == team && v.ID == id(c.r, "id") })
-	if len(c.Switches) == n {
-		return response{}, refuse(http.StatusNotFound, "there is no such switch")
-	}
-	return response{status: http.StatusNoContent}, nil
+	in.ID, in.TeamID, in.Name = v.ID, c.team.ID, cmp.Or(c.fold(in.Name), canonical)
+	*v = in
+	return response{status: status, body: v}
 }
 
 // canonicalMatcher returns a matcher with sorted labels and without spaces. It returns false if the

@@ -3,137 +3,54 @@ package terdutserver
 import (
 	"fmt"
 	"net/http"
-	"slices"
-	"strings"
 )
 
-func listTeams(c *call) (response, error) {
-	return listed(c, named(c, c.Teams, func(t Team) string { return t.Name }))
+func listTeams(c *call) response { return search(c, c.Teams, func(t Team) string { return t.Name }) }
+
+func getTeam(c *call) response { return ok(c.team) }
+
+func createTeam(c *call) response {
+	c.Teams = append(c.Teams, Team{ID: c.next("team")})
+	return c.setName(&c.Teams[len(c.Teams)-1], http.StatusCreated)
 }
 
-// teamOf returns the team in the path.
-func (c *call) teamOf() (*Team, error) {
-	if t := c.team(id(c.r, "team")); t != nil {
-		return t, nil
+func renameTeam(c *call) response { return c.setName(c.team, http.StatusOK) }
+
+// setName gives a team the name in the request, which must be unique.
+func (c *call) setName(team *Team, status int) response {
+	var in Team
+	if !c.decode(&in) || c.fold(in.Name) == "" {
+		return invalid("name is required")
 	}
-	return nil, refuse(http.StatusNotFound, "there is no such team")
+	team.Name = c.fold(in.Name)
+	if other := find(c.Teams, func(t Team) bool { return t.Name == team.Name && t.ID != team.ID }); other != nil {
+		return refuse(http.StatusConflict, fmt.Sprintf("team %d has this name", other.ID))
+	}
+	return response{status: status, body: team}
 }
 
-// freeName verifies that a name for a team is valid and not taken.
-func (c *call) freeName(name string, self int64) error {
-	if name == "" {
-		return refuse(http.StatusBadRequest, "name is required")
+func setGroups(c *call) response {
+	in := *c.team // A group that is not in the request stays.
+	if !c.decode(&in) {
+		return invalid("groups must be strings")
 	}
-	if old := find(c.Teams, func(t *Team) bool { return t.Name == name && t.ID != self }); old != nil {
-		return refuse(http.StatusConflict, "team %d has this name", old.ID)
-	}
-	return nil
+	c.team.MemberGroup, c.team.OwnerGroup = in.MemberGroup, in.OwnerGroup
+	return ok(c.team)
 }
 
-func createTeam(c *call) (response, error) {
-	in, err := decode[Team](c)
-	if err != nil {
-		return response{}, err
-	}
-	t := Team{Name: c.fold(in.Name)}
-	if err := c.freeName(t.Name, 0); err != nil {
-		return response{}, err
-	}
-	t.ID = c.next("team")
-	c.Teams = append(c.Teams, t)
-	return response{status: http.StatusCreated, body: t}, nil
-}
-
-func getTeam(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	return response{status: http.StatusOK, body: *t}, nil
-}
-
-func renameTeam(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	in, err := decode[Team](c)
-	if err != nil {
-		return response{}, err
-	}
-	name := c.fold(in.Name)
-	if err := c.freeName(name, t.ID); err != nil {
-		return response{}, err
-	}
-	t.Name = name
-	return response{status: http.StatusOK, body: *t}, nil
-}
-
-func setGroups(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	in, err := decode[struct {
-		Member *string `json:"member_group"`
-		Owner  *string `json:"owner_group"`
-	}](c)
-	if err != nil {
-		return response{}, err
-	}
-	if in.Member != nil {
-		t.MemberGroup = *in.Member
-	}
-	if in.Owner != nil {
-		t.OwnerGroup = *in.Owner
-	}
-	return response{status: http.StatusOK, body: *t}, nil
-}
-
-func deleteTeam(c *call) (response, error) {
-	t, err := c.teamOf()
-	if err != nil {
-		return response{}, err
-	}
-	team := t.ID
-	var switches, integrations, accounts []int64
-	for _, v := range c.Switches {
-		if v.TeamID == team {
-			switches = append(switches, v.ID)
-		}
-	}
-	for _, v := range c.Integrations {
-		if v.TeamID == team {
-			integrations = append(integrations, v.ID)
-		}
-	}
-	for _, v := range c.ServiceAccounts {
-		if v.TeamID == team {
-			accounts = append(accounts, v.ID)
-		}
-	}
-	if c.modes.RefuseDeletes {
-		if b := blockers(map[string][]int64{"switches": switches, "integrations": integrations, "service accounts": accounts}); b != "" {
-			return response{}, refuse(http.StatusConflict, "team %d still has %s", team, b)
-		}
+func deleteTeam(c *call) response {
+	id := c.team.ID
+	switches, integrations := filter(c.Switches, c.hasSwitch), filter(c.Integrations, c.hasIntegration)
+	accounts := filter(c.ServiceAccounts, func(a ServiceAccount) bool { return a.TeamID == id })
+	if c.modes.RefuseDeletes && len(switches)+len(integrations)+len(accounts) > 0 {
+		return refuse(http.StatusConflict,
+			fmt.Sprintf("team %d still has %d switches, %d integrations and %d service accounts", id, len(switches), len(integrations), len(accounts)))
 	}
 	for _, a := range accounts {
-		c.dropAccount(a)
+		c.removeAccount(a.ID)
 	}
-	delete(c.Policies, team)
-	c.Switches = slices.DeleteFunc(c.Switches, func(v Switch) bool { return v.TeamID == team })
-	c.Integrations = slices.DeleteFunc(c.Integrations, func(v Integration) bool { return v.TeamID == team })
-	c.Teams = slices.DeleteFunc(c.Teams, func(v Team) bool { return v.ID == team })
-	return response{status: http.StatusNoContent}, nil
-}
-
-func blockers(by map[string][]int64) string {
-	var texts []string
-	for what, ids := range by {
-		if len(ids) > 0 {
-			texts = append(texts, fmt.Sprintf("%s %v", what, ids))
-		}
-	}
-	slices.Sort(texts)
-	return strings.Join(texts, ", ")
+	delete(c.Policies, id)
+	remove(&c.Switches, c.hasSwitch)
+	remove(&c.Integrations, c.hasIntegration)
+	return remove(&c.Teams, func(t Team) bool { return t.ID == id })
 }

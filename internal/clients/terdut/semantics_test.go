@@ -53,7 +53,7 @@ func TestRefusedDelete(t *testing.T) {
 	w.server.ResetRequests()
 	err := w.instance.DeleteTeam(w.ctx, w.id)
 	wants(t, "a team that is in use", err, terdut.ReasonConflict)
-	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("switches [%d]", sw.ID)) {
+	if err == nil || !strings.Contains(err.Error(), "still has 1 switches") {
 		t.Errorf("the error does not name the switch: %v", err)
 	}
 	if n := w.server.Writes(); n != 1 {

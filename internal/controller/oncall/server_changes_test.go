@@ -34,7 +34,7 @@ func TestDeletionRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		expectCondition(t, m, v1alpha1.ReasonInUse)
-		if c := m.GetCondition(v1alpha1.TypeTeamReady); !strings.Contains(c.Message, "switches [41]") {
+		if c := m.GetCondition(v1alpha1.TypeTeamReady); !strings.Contains(c.Message, "still has 1 switches") {
 			t.Errorf("the message does not have the reason of the server: %s", c.Message)
 		}
 	}

@@ -5,13 +5,14 @@
 //	TERDUT_BASE_URL      start of webhook URLs
 //	TERDUT_DATABASE_DSN  PostgreSQL database; default: the state is in memory
 //	PGPASSWORD           password for it
-//	TERDUT_CONTROL_ADDR  address of the control handler of the stand-in; default: none
+//	TERDUT_CONTROL_ADDR  address at which tests read the state; default: none
 //	TERDUT_VARIANT       name of a terdutserver.Variant; default: the documented API
 //
 // It ignores other settings of the real server. It stops on SIGINT or SIGTERM.
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -26,26 +27,22 @@ import (
 )
 
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx); err != nil {
+	if err := run(); err != nil {
 		fmt.Fprintln(os.Stderr, "terdut-server:", err)
-		stop()
-		os.Exit(1) //nolint:gocritic // What is deferred was called.
+		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context) error {
+func run() error {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
 	log := slog.New(slog.NewTextHandler(os.Stderr, nil))
 	o := terdutserver.Options{
-		Addr:        os.Getenv("TERDUT_LISTEN_ADDR"),
+		Addr:        cmp.Or(os.Getenv("TERDUT_LISTEN_ADDR"), ":8080"),
 		BaseURL:     os.Getenv("TERDUT_BASE_URL"),
 		DatabaseDSN: os.Getenv("TERDUT_DATABASE_DSN"),
 		Variant:     terdutserver.Variants()[os.Getenv("TERDUT_VARIANT")],
 		Log:         log,
-	}
-	if o.Addr == "" {
-		o.Addr = ":8080"
 	}
 	s, err := terdutserver.Start(o)
 	if err != nil {
@@ -57,7 +54,7 @@ func run(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("cannot listen on %q: %w", addr, err)
 		}
-		c := &http.Server{Handler: s.Control(), ReadHeaderTimeout: 10 * time.Second}
+		c := &http.Server{Handler: http.HandlerFunc(s.ServeState), ReadHeaderTimeout: 10 * time.Second}
 		defer c.Close()
 		go func() { _ = c.Serve(l) }()
 	}
