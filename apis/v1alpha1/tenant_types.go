@@ -278,23 +278,23 @@ type TenantPhase string
 
 // Phases in the order of creation, and the two error phases.
 const (
-	// PhasePlanned : no external resource exists yet.
+	// PhasePlanned means that no external resource exists yet.
 	PhasePlanned TenantPhase = "Planned"
-	// PhaseCredentialCreated : the password is stored in OpenBao.
+	// PhaseCredentialCreated means that the password is stored in OpenBao.
 	PhaseCredentialCreated TenantPhase = "CredentialCreated"
-	// PhaseRoleCreated : the owner role exists.
+	// PhaseRoleCreated means that the owner role exists.
 	PhaseRoleCreated TenantPhase = "RoleCreated"
-	// PhaseDatabaseCreated : the database and its extensions exist.
+	// PhaseDatabaseCreated means that the database and its extensions exist.
 	PhaseDatabaseCreated TenantPhase = "DatabaseCreated"
-	// PhaseExternalSecretCreated : the ExternalSecret exists.
+	// PhaseExternalSecretCreated means that the ExternalSecret exists.
 	PhaseExternalSecretCreated TenantPhase = "ExternalSecretCreated"
-	// PhaseCredentialProjected : External Secrets has written the Secret.
+	// PhaseCredentialProjected means that External Secrets has written the Secret.
 	PhaseCredentialProjected TenantPhase = "CredentialProjected"
-	// PhaseReady : a login with the credentials in the Secret succeeded.
+	// PhaseReady means that a login with the credentials in the Secret succeeded.
 	PhaseReady TenantPhase = "Ready"
-	// PhaseConflict : a name is already used by a resource that this Tenant does not own.
+	// PhaseConflict means that a name is already used by a resource that this Tenant does not own.
 	PhaseConflict TenantPhase = "Conflict"
-	// PhaseFailed : a user or an administrator must fix a problem. The conditions describe it.
+	// PhaseFailed means that a user or an administrator must fix a problem. The conditions describe it.
 	PhaseFailed TenantPhase = "Failed"
 )
 
@@ -370,7 +370,7 @@ type TenantStatus struct {
 	// KVURL is the URL of the credential in OpenBao's API. It does not contain the credential.
 	// +optional
 	KVURL string `json:"kvURL,omitempty"`
-	// DeletionPolicy that applies if this object is deleted now.
+	// DeletionPolicy is Delete if deleting this object now could delete any of its data.
 	// +optional
 	DeletionPolicy commonv1alpha1.DeletionPolicy `json:"deletionPolicy,omitempty"`
 	// ObservedGeneration is the metadata.generation that this status describes.

@@ -1,4 +1,4 @@
-# A record in OpenBao with a generated password, and a connection string that contains it. To
+# A KV secret in OpenBao with a generated password, and a connection string that contains it. To
 # generate a new password, change the rotation trigger.
 #
 # The provider's token needs access to this path. openbao-policy.hcl only allows the paths of

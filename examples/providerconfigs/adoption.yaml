@@ -1,4 +1,4 @@
-# Adoptions allow a Tenant to take over an existing database or record. Without one, the Tenant
+# Adoptions allow a Tenant to take over an existing database or KV secret. Without one, the Tenant
 # reports a Conflict. Its message has the uid of the recorded owner, for the field from.
 apiVersion: postgresql.terdut.ryuvia.com/v1alpha1
 kind: ClusterProviderConfig

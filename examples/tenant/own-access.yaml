@@ -1,4 +1,4 @@
-# A Tenant with its own OpenBao role, which can only read the Tenant's record. This needs more
+# A Tenant with its own OpenBao role, which can only read the Tenant's KV secret. This needs more
 # capabilities for the provider's token: see "A role for each Tenant" in docs/install.md.
 apiVersion: terdut.ryuvia.com/v1alpha1
 kind: Tenant

@@ -22,8 +22,9 @@ func TestClaimNewerThanComposite(t *testing.T) {
 		generation float64
 		want       want
 	}{
-		"Agree":  {reason: "Both have the same spec.", checkspec: "deploy-7", generation: 4, want: want{Asked: 4, Claimed: 4, Satisfied: "RulesSatisfied"}},
-		"Ahead":  {reason: "The composite resource still has the previous spec.", checkspec: "deploy-8", generation: 5, want: want{Asked: 4, Claimed: 4, Satisfied: "NotChecked"}},
+		"Agree": {reason: "Both have the same spec.", checkspec: "deploy-7", generation: 4, want: want{Asked: 4, Claimed: 4, Satisfied: "RulesSatisfied"}},
+		"Ahead": {reason: "The composite resource still has the previous spec.", checkspec: "deploy-8", generation: 5,
+			want: want{Asked: 4, Claimed: 4, Satisfied: "NotChecked"}},
 		"Edited": {reason: "A user has changed the composite resource.", checkspec: "deploy-8", generation: 4, want: want{Satisfied: "NotChecked"}},
 	}
 	for name, tc := range cases {

@@ -96,7 +96,8 @@ func run(t *testing.T, r *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 }
 
 func newFunction() *composite.Function {
-	return &composite.Function{Compose: secretcontract.Compose, Log: logging.NewNopLogger(), Now: func() time.Time { return time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC) }}
+	return &composite.Function{Compose: secretcontract.Compose, Log: logging.NewNopLogger(),
+		Now: func() time.Time { return time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC) }}
 }
 
 // once calls the function without the claim, for tests that call it often.
@@ -174,7 +175,8 @@ func TestResults(t *testing.T) {
 			"Unknown SecretAccessDenied", composite.MinTTL, 4,
 		},
 		"OlderContract": {
-			"The check is for an older generation.", object(t, checked, set(3.0, "spec", "forProvider", "contractGeneration"), set(3.0, "status", "atProvider", "contractGeneration")),
+			"The check is for an older generation.", object(t, checked, set(3.0, "spec", "forProvider", "contractGeneration"),
+				set(3.0, "status", "atProvider", "contractGeneration")),
 			fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
 		},
 		"NotEchoed": {
@@ -182,26 +184,31 @@ func TestResults(t *testing.T) {
 			fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
 		},
 		"OldConditions": {
-			"A condition is about the previous spec of the check.", object(t, checked, verdict("KeysValid", "True", "RulesSatisfied", 8)), fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
+			"A condition is about the previous spec of the check.", object(t, checked, verdict("KeysValid", "True", "RulesSatisfied", 8)), fnv1.Ready_READY_FALSE,
+			stale, composite.MinTTL, 0,
 		},
 		"NotAsked": {
-			"The checkRequest was not processed.", object(t, checked, set("deploy-6", "status", "atProvider", "checkRequest")), fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
+			"The checkRequest was not processed.", object(t, checked, set("deploy-6", "status", "atProvider", "checkRequest")), fnv1.Ready_READY_FALSE, stale,
+			composite.MinTTL, 0,
 		},
 		"OtherRules": {
 			"A user has removed a rule from the check.",
-			object(t, checked, set([]any{map[string]any{"name": "password", "required": false, "nonEmpty": true, "minLength": 16.0, "format": "None"}}, "spec", "forProvider", "requiredKeys")),
+			object(t, checked, set([]any{map[string]any{"name": "password", "required": false, "nonEmpty": true, "minLength": 16.0, "format": "None"}}, "spec",
+				"forProvider", "requiredKeys")),
 			fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
 		},
 		"MoreFields": {
 			"A user has added a field that the function does not own.",
-			object(t, checked, set([]any{map[string]any{"apiVersion": "apps/v1", "kind": "Deployment", "name": "api", "containers": []any{"sidecar"}}}, "spec", "forProvider", "workloadRefs")),
+			object(t, checked, set([]any{map[string]any{"apiVersion": "apps/v1", "kind": "Deployment", "name": "api", "containers": []any{"sidecar"}}}, "spec",
+				"forProvider", "workloadRefs")),
 			fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
 		},
 		"Paused": {
 			"The check is paused.",
 			object(t, checked, func(m map[string]any) {
 				status := m["status"].(map[string]any)
-				status["conditions"] = append(status["conditions"].([]any), map[string]any{"type": "Synced", "status": "False", "reason": "ReconcilePaused", "observedGeneration": 9.0})
+				status["conditions"] = append(status["conditions"].([]any),
+					map[string]any{"type": "Synced", "status": "False", "reason": "ReconcilePaused", "observedGeneration": 9.0})
 			}),
 			fnv1.Ready_READY_FALSE, stale, composite.MinTTL, 0,
 		},
@@ -221,7 +228,8 @@ func TestResults(t *testing.T) {
 			got := ""
 			for _, c := range rsp.GetConditions() {
 				if c.GetType() == "Satisfied" {
-					got = map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True ", fnv1.Status_STATUS_CONDITION_FALSE: "False ", fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown "}[c.GetStatus()] + c.GetReason()
+					got = map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True ", fnv1.Status_STATUS_CONDITION_FALSE: "False ",
+						fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown "}[c.GetStatus()] + c.GetReason()
 				}
 			}
 			if got != tc.satisfied {
@@ -271,12 +279,14 @@ func TestBrokenInput(t *testing.T) {
 		check *structpb.Struct
 		want  string
 	}{
-		"Empty":        {&structpb.Struct{}, nil, "cannot compose resources: composite: metadata.name: required"},
-		"NoSecretRef":  {object(t, xr, func(m map[string]any) { delete(m["spec"].(map[string]any), "secretRef") }), nil, "cannot compose resources: spec.secretRef: required"},
-		"UnknownRule":  {object(t, xr, set("x", "spec", "entropy")), nil, "cannot compose resources: spec.entropy: unknown field"},
-		"WrongType":    {object(t, xr, set("x", "spec", "requiredKeys")), nil, "cannot compose resources: spec.requiredKeys: must be an array, not string"},
-		"AnotherKind":  {object(t, xr), object(t, checked, set("Team", "kind")), `cannot compose resources: observed resource "check": kind: must be SecretCheck`},
-		"BrokenStatus": {object(t, xr), object(t, checked, set("x", "status", "conditions")), `cannot compose resources: observed resource "check": status.conditions: must be an array, not string`},
+		"Empty": {&structpb.Struct{}, nil, "cannot compose resources: composite: metadata.name: required"},
+		"NoSecretRef": {object(t, xr, func(m map[string]any) { delete(m["spec"].(map[string]any), "secretRef") }), nil,
+			"cannot compose resources: spec.secretRef: required"},
+		"UnknownRule": {object(t, xr, set("x", "spec", "entropy")), nil, "cannot compose resources: spec.entropy: unknown field"},
+		"WrongType":   {object(t, xr, set("x", "spec", "requiredKeys")), nil, "cannot compose resources: spec.requiredKeys: must be an array, not string"},
+		"AnotherKind": {object(t, xr), object(t, checked, set("Team", "kind")), `cannot compose resources: observed resource "check": kind: must be SecretCheck`},
+		"BrokenStatus": {object(t, xr), object(t, checked, set("x", "status", "conditions")),
+			`cannot compose resources: observed resource "check": status.conditions: must be an array, not string`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

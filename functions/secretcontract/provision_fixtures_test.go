@@ -34,11 +34,11 @@ spec:
 
 // Names of the composed resources, which contain a hash of the UID.
 var (
-	recordName   = names.Composed("orders", "xr-uid", "credential")
+	kvName       = names.Composed("orders", "xr-uid", "credential")
 	deliveryName = names.Composed("orders", "xr-uid", "external-secret")
 )
 
-const record = `
+const kvSecret = `
 apiVersion: openbao.terdut.ryuvia.com/v1alpha1
 kind: BaoSecret
 metadata: {namespace: shop, name: RECORD}
@@ -65,9 +65,9 @@ spec:
   - extract: {key: contracts/shop/orders, version: "3", conversionStrategy: Default, decodingStrategy: None, metadataPolicy: None}
 `
 
-func wantRecord(t *testing.T, mods ...func(map[string]any)) *structpb.Struct {
+func wantKVSecret(t *testing.T, mods ...func(map[string]any)) *structpb.Struct {
 	t.Helper()
-	return object(t, strings.Replace(record, "RECORD", recordName, 1), mods...)
+	return object(t, strings.Replace(kvSecret, "RECORD", kvName, 1), mods...)
 }
 
 func wantDelivery(t *testing.T, mods ...func(map[string]any)) *structpb.Struct {
@@ -81,12 +81,12 @@ func stored(t *testing.T, mods ...func(map[string]any)) *structpb.Struct {
 	yes := func(ct string) any {
 		return map[string]any{"type": ct, "status": "True", "reason": "Stored", "observedGeneration": 2.0, "lastTransitionTime": "2026-11-30T12:00:00Z"}
 	}
-	return wantRecord(t, append([]func(map[string]any){set(2.0, "metadata", "generation"), set(map[string]any{
+	return wantKVSecret(t, append([]func(map[string]any){set(2.0, "metadata", "generation"), set(map[string]any{
 		"atProvider": map[string]any{"version": 3.0, "mount": "kv", "url": "https://bao.example.org/v1/kv/data/contracts/shop/orders", "access": map[string]any{
 			"default": "Shared", "server": "https://bao.example.org",
 			"kubernetes": map[string]any{"authPath": "kubernetes", "namespaceRole": "terdut-namespace", "audience": "openbao", "tokenTTLSeconds": 600.0},
 		}},
-		"conditions": []any{yes("RecordReady"), yes("Ready"), yes("Synced")},
+		"conditions": []any{yes("KVSecretReady"), yes("Ready"), yes("Synced")},
 	}, "status")}, mods...)...)
 }
 

@@ -19,7 +19,7 @@ import (
 // ExternalSecret.
 func TestProvisionComposes(t *testing.T) {
 	got := composes(t, object(t, asking), map[string]*structpb.Struct{"check": looked(t, free), "credential": stored(t)}).GetDesired().GetResources()
-	if diff := cmp.Diff(wantRecord(t), got["credential"].GetResource(), protocmp.Transform()); diff != "" {
+	if diff := cmp.Diff(wantKVSecret(t), got["credential"].GetResource(), protocmp.Transform()); diff != "" {
 		t.Errorf("BaoSecret: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(wantDelivery(t), got["external-secret"].GetResource(), protocmp.Transform()); diff != "" {
@@ -61,34 +61,36 @@ func TestProvisionSteps(t *testing.T) {
 		},
 		"NotApproved": {
 			"A check without access to Secrets has no result.",
-			map[string]*structpb.Struct{"check": looked(t, verdict("SecretExists", "Unknown", "AccessNotApproved", 9), verdict("Satisfied", "False", "AccessNotApproved", 9))},
+			map[string]*structpb.Struct{"check": looked(t, verdict("SecretExists", "Unknown", "AccessNotApproved", 9),
+				verdict("Satisfied", "False", "AccessNotApproved", 9))},
 			check, "FALSE Waiting The Secret is created after the SecretCheck has verified that no Secret has this name.",
 		},
 		"Foreign": {
-			"An existing Secret is not changed, and no record is created.", map[string]*structpb.Struct{"check": looked(t, foreign)}, check,
+			"An existing Secret is not changed, and no KV secret is created.", map[string]*structpb.Struct{"check": looked(t, foreign)}, check,
 			`FALSE Conflict Secret "orders-db" exists and does not belong to this contract: create the contract again with the name of another Secret.`,
 		},
 		"Free": {
-			"The record is created first.", map[string]*structpb.Struct{"check": looked(t, free)}, both, "FALSE Waiting The Secret is delivered after its data is stored in OpenBao.",
+			"The KV secret is created first.", map[string]*structpb.Struct{"check": looked(t, free)}, both,
+			"FALSE Waiting The Secret is delivered after its data is stored in OpenBao.",
 		},
 		"NotStored": {
-			"The record does not exist, or belongs to another object.",
+			"The KV secret does not exist, or belongs to another object.",
 			map[string]*structpb.Struct{"check": looked(t, free), "credential": stored(t, func(m map[string]any) {
 				c := m["status"].(map[string]any)["conditions"].([]any)
 				for _, ct := range c[:2] {
-					ct.(map[string]any)["status"], ct.(map[string]any)["reason"], ct.(map[string]any)["message"] = "False", "Conflict", "a record is there"
+					ct.(map[string]any)["status"], ct.(map[string]any)["reason"], ct.(map[string]any)["message"] = "False", "Conflict", "a KV secret is there"
 				}
-			})}, both, "FALSE Conflict a record is there",
+			})}, both, "FALSE Conflict a KV secret is there",
 		},
-		"OlderRecord": {
+		"OlderKVSecret": {
 			"A status of an older generation of the BaoSecret is ignored.",
 			map[string]*structpb.Struct{"check": looked(t, free), "credential": stored(t, set(3.0, "metadata", "generation"))}, both,
-			`FALSE Waiting Waiting for BaoSecret "RECORD" to report RecordReady for its current spec.`,
+			`FALSE Waiting Waiting for BaoSecret "RECORD" to report KVSecretReady for its current spec.`,
 		},
-		"OtherRecord": {
-			"A record that does not hold the desired keys is not ready.",
+		"OtherKVSecret": {
+			"A KV secret that does not hold the desired keys is not ready.",
 			map[string]*structpb.Struct{"check": looked(t, free), "credential": stored(t, set([]any{}, "spec", "forProvider", "data"))}, both,
-			`FALSE Waiting Waiting for BaoSecret "RECORD" to report RecordReady for its current spec.`,
+			`FALSE Waiting Waiting for BaoSecret "RECORD" to report KVSecretReady for its current spec.`,
 		},
 		"ForeignMeanwhile": {
 			"Another user has created the Secret in the meantime.", map[string]*structpb.Struct{"check": looked(t, foreign), "credential": stored(t)}, both,
@@ -105,17 +107,20 @@ func TestProvisionSteps(t *testing.T) {
 		},
 		"CannotRead": {
 			"The message has the next step.",
-			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t, failing("could not get secret data from provider"))}, all,
-			`FALSE SyncFailed ClusterSecretStore "openbao" cannot read the record "contracts/shop/orders" now. ` + advice,
+			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t),
+				"external-secret": delivered(t, failing("could not get secret data from provider"))}, all,
+			`FALSE SyncFailed ClusterSecretStore "openbao" cannot read the KV secret "contracts/shop/orders" now. ` + advice,
 		},
 		"Owned": {
 			"Another user has created the Secret in the meantime.",
-			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t, failing("target is owned by another ExternalSecret"))}, all,
+			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t),
+				"external-secret": delivered(t, failing("target is owned by another ExternalSecret"))}, all,
 			`FALSE Conflict Secret "orders-db" belongs to another owner: create the contract again with the name of another Secret.`,
 		},
 		"Immutable": {
 			"The message has the next step.",
-			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t, failing("could not update secret, target is immutable"))}, all,
+			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t),
+				"external-secret": delivered(t, failing("could not update secret, target is immutable"))}, all,
 			`FALSE SecretImmutable Secret "orders-db" is immutable: delete it, so that External Secrets can create it again.`,
 		},
 		"OlderVersion": {
@@ -123,7 +128,8 @@ func TestProvisionSteps(t *testing.T) {
 			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t, set(4.0, "status", "atProvider", "version")), "external-secret": delivered(t)}, all,
 			`FALSE Waiting External Secrets has not processed the current spec of ExternalSecret "NAME" yet.`,
 		},
-		"Delivered": {"All resources are ready.", map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t)}, all, "TRUE Available"},
+		"Delivered": {"All resources are ready.", map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t)}, all,
+			"TRUE Available"},
 		"TheirKeys": {
 			"Keys of other users in the BaoSecret do not matter.",
 			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t, func(m map[string]any) {
@@ -140,8 +146,9 @@ func TestProvisionSteps(t *testing.T) {
 			map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t, set(2.0, "metadata", "generation"))}, all,
 			`FALSE Waiting External Secrets has not processed the current spec of ExternalSecret "NAME" yet.`,
 		},
-		"RecordObjectGone": {
-			"The Secret belongs to this contract, so a deleted BaoSecret is created again.", map[string]*structpb.Struct{"check": looked(t), "external-secret": delivered(t)}, all,
+		"KVSecretGone": {
+			"The Secret belongs to this contract, so a deleted BaoSecret is created again.",
+			map[string]*structpb.Struct{"check": looked(t), "external-secret": delivered(t)}, all,
 			"FALSE Waiting The Secret is delivered after its data is stored in OpenBao.",
 		},
 		"NotListed": {
@@ -151,7 +158,8 @@ func TestProvisionSteps(t *testing.T) {
 		},
 		"AnotherTarget": {
 			"An ExternalSecret with another target gets this Secret as its target only if no other user has it.",
-			map[string]*structpb.Struct{"check": looked(t, foreign), "credential": stored(t), "external-secret": delivered(t, set("other", "spec", "target", "name"))}, both,
+			map[string]*structpb.Struct{"check": looked(t, foreign), "credential": stored(t),
+				"external-secret": delivered(t, set("other", "spec", "target", "name"))}, both,
 			`FALSE Conflict Secret "orders-db" exists and does not belong to this contract: create the contract again with the name of another Secret.`,
 		},
 	}
@@ -166,7 +174,7 @@ func TestProvisionSteps(t *testing.T) {
 			if diff := cmp.Diff(tc.composed, composed); diff != "" {
 				t.Errorf("\n%s\ncomposed: -want, +got:\n%s", tc.reason, diff)
 			}
-			want := strings.NewReplacer("NAME", deliveryName, "RECORD", recordName).Replace(tc.want)
+			want := strings.NewReplacer("NAME", deliveryName, "RECORD", kvName).Replace(tc.want)
 			if diff := cmp.Diff(want, said(rsp, "Provisioned")); diff != "" {
 				t.Errorf("\n%s\nProvisioned: -want, +got:\n%s", tc.reason, diff)
 			}
@@ -182,8 +190,8 @@ func TestProvisionSteps(t *testing.T) {
 }
 
 // TestProvisionStore verifies that the Secret of a contract is first delivered through a store with
-// the rights of the namespace, unless the contract or the administrator names another one, and that
-// an existing Secret is delivered meanwhile.
+// the capabilities of the namespace, unless the contract or the administrator names another one,
+// and that an existing Secret is delivered meanwhile.
 func TestProvisionStore(t *testing.T) {
 	own := names.Composed("orders", "xr-uid", "namespace-store")
 	store := func(status string) *structpb.Struct {
@@ -196,7 +204,8 @@ func TestProvisionStore(t *testing.T) {
 		}
 		return out
 	}
-	const refused = `SecretStore "STORE" cannot log in to OpenBao. The cause is in its events. If the role "terdut-namespace" does not exist, an administrator must create it: ` +
+	const refused = `SecretStore "STORE" cannot log in to OpenBao. The cause is in its events. ` +
+		`If the role "terdut-namespace" does not exist, an administrator must create it: ` +
 		`see "A store for each namespace" in docs/install.md. External Secrets tries again every few minutes.`
 	team := set(map[string]any{"kind": "SecretStore", "name": "team"}, "spec", "provision", "secretStoreRef")
 	cases := map[string]struct {
@@ -207,12 +216,16 @@ func TestProvisionStore(t *testing.T) {
 		reads     string
 		want      string
 	}{
-		"the first delivery waits for the store":            {nil, "Namespace", nil, false, "", "FALSE Waiting Access to the record is being set up."},
-		"the role is missing":                               {nil, "Namespace", store("False"), false, "", "FALSE StoreNotReady " + refused},
-		"the store is ready":                                {nil, "Namespace", store("True"), false, own, "FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
-		"the administrator gives each Tenant a role":        {nil, "Kubernetes", store("True"), false, own, "FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
-		"the administrator shares a store":                  {nil, "Shared", nil, false, "openbao", "FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
-		"the contract names a store":                        {[]func(map[string]any){team}, "Namespace", nil, false, "team", "FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
+		"the first delivery waits for the store": {nil, "Namespace", nil, false, "", "FALSE Waiting Access to the KV secret is being set up."},
+		"the role is missing":                    {nil, "Namespace", store("False"), false, "", "FALSE StoreNotReady " + refused},
+		"the store is ready": {nil, "Namespace", store("True"), false, own,
+			"FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
+		"the administrator gives each Tenant a role": {nil, "Kubernetes", store("True"), false, own,
+			"FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
+		"the administrator shares a store": {nil, "Shared", nil, false, "openbao",
+			"FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
+		"the contract names a store": {[]func(map[string]any){team}, "Namespace", nil, false, "team",
+			"FALSE Waiting The Secret is delivered after its data is stored in OpenBao."},
 		"an existing Secret stays when the role is missing": {nil, "Namespace", store("False"), true, "openbao", "TRUE Available " + refused},
 	}
 	for name, tc := range cases {
@@ -239,9 +252,11 @@ func TestProvisionStore(t *testing.T) {
 // TestProvisionCounts verifies that a contract is satisfied only if its own ExternalSecret has
 // delivered the Secret.
 func TestProvisionCounts(t *testing.T) {
-	observed := map[string]*structpb.Struct{"check": looked(t), "credential": stored(t), "external-secret": delivered(t, failing("could not update secret, target is immutable"))}
+	observed := map[string]*structpb.Struct{"check": looked(t), "credential": stored(t),
+		"external-secret": delivered(t, failing("could not update secret, target is immutable"))}
 	rsp := composes(t, object(t, asking), observed)
-	if got, want := said(rsp, "Satisfied"), strings.Replace(said(rsp, "Provisioned"), "Provisioned", "Satisfied", 1); got != want || !strings.HasPrefix(got, "FALSE SecretImmutable") {
+	if got, want := said(rsp, "Satisfied"), strings.Replace(said(rsp, "Provisioned"), "Provisioned", "Satisfied", 1); got != want ||
+		!strings.HasPrefix(got, "FALSE SecretImmutable") {
 		t.Errorf("Satisfied: got %q, want %q", got, want)
 	}
 	// The condition has the cause instead of the name of the ExternalSecret, which the user does
@@ -295,11 +310,13 @@ func TestProvisionNames(t *testing.T) {
 
 // FuzzProvision verifies that the function does not panic.
 func FuzzProvision(f *testing.F) {
-	f.Add([]byte(`{"metadata":{"namespace":"a","name":"b","uid":"c"},"spec":{"secretRef":{"name":"s"},"requiredKeys":[{"name":"k"}],"provision":{"keys":[{"name":"k","generate":{}}]}}}`),
-		[]byte(`{"kind":"BaoSecret","metadata":{"namespace":"a","name":"r"}}`), []byte(`{"kind":"ExternalSecret","metadata":{"namespace":"a","name":"e"},"spec":{"target":{"name":"s"},"dataFrom":[{"extract":{"key":"p"}}]}}`))
-	f.Fuzz(func(t *testing.T, contract, record, delivery []byte) {
+	f.Add([]byte(`{"metadata":{"namespace":"a","name":"b","uid":"c"},"spec":{"secretRef":{"name":"s"},`+
+		`"requiredKeys":[{"name":"k"}],"provision":{"keys":[{"name":"k","generate":{}}]}}}`),
+		[]byte(`{"kind":"BaoSecret","metadata":{"namespace":"a","name":"r"}}`),
+		[]byte(`{"kind":"ExternalSecret","metadata":{"namespace":"a","name":"e"},"spec":{"target":{"name":"s"},"dataFrom":[{"extract":{"key":"p"}}]}}`))
+	f.Fuzz(func(t *testing.T, contract, kvSecret, delivery []byte) {
 		x, c, e := &structpb.Struct{}, &structpb.Struct{}, &structpb.Struct{}
-		if protojson.Unmarshal(contract, x) != nil || protojson.Unmarshal(record, c) != nil || protojson.Unmarshal(delivery, e) != nil {
+		if protojson.Unmarshal(contract, x) != nil || protojson.Unmarshal(kvSecret, c) != nil || protojson.Unmarshal(delivery, e) != nil {
 			return
 		}
 		r := request(x, nil)
@@ -326,7 +343,8 @@ func TestProvisionInput(t *testing.T) {
 			object(t, asking, set([]any{map[string]any{"name": "host", "value": "sentinel", "generate": map[string]any{"length": 32.0}}}, "spec", "provision", "keys")),
 			"spec.provision.keys[0]: set exactly one of value and generate",
 		},
-		"Neither": {object(t, asking, set([]any{map[string]any{"name": "host"}}, "spec", "provision", "keys")), "spec.provision.keys[0]: set exactly one of value and generate"},
+		"Neither": {object(t, asking, set([]any{map[string]any{"name": "host"}}, "spec", "provision", "keys")),
+			"spec.provision.keys[0]: set exactly one of value and generate"},
 		"OtherStore": {
 			object(t, asking, set(map[string]any{"kind": "Vault", "name": "x"}, "spec", "provision", "secretStoreRef")),
 			"spec.provision.secretStoreRef.kind: must be ClusterSecretStore or SecretStore",

@@ -81,7 +81,8 @@ func TestStatusAfterConditions(t *testing.T) {
 // TestWritesPerChange verifies that a changed result causes only two updates of the contract, even
 // if Crossplane's cache is outdated.
 func TestWritesPerChange(t *testing.T) {
-	satisfied, violated := object(t, checked), object(t, checked, verdict("KeysValid", "False", "TooShort", 9), verdict("Satisfied", "False", "TooShort", 9), set(1.0, "status", "atProvider", "violationCount"))
+	satisfied, violated := object(t, checked), object(t, checked, verdict("KeysValid", "False", "TooShort", 9), verdict("Satisfied", "False", "TooShort", 9),
+		set(1.0, "status", "atProvider", "violationCount"))
 	server, writes := object(t, xr), 0
 	// pass returns the contract for the next reconcile, or nil if there was no update.
 	pass := func(view, check *structpb.Struct) *structpb.Struct {
@@ -138,7 +139,8 @@ func told(t *testing.T, contract *structpb.Struct, rsp *fnv1.RunFunctionResponse
 	for _, c := range rsp.GetConditions() {
 		conditions = append(conditions, map[string]any{
 			"type": c.GetType(), "reason": c.GetReason(), "message": c.GetMessage(), "lastTransitionTime": "2026-11-30T12:00:00Z",
-			"status": map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False", fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown"}[c.GetStatus()],
+			"status": map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False",
+				fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown"}[c.GetStatus()],
 		})
 	}
 	l, err := structpb.NewList(conditions)

@@ -11,31 +11,37 @@ import (
 // store delivers the Secret.
 func TestAccessImpossible(t *testing.T) {
 	cases := map[string]struct {
-		reason string
-		record []mod
-		policy mod
-		want   string
-		phase  string
+		reason   string
+		kvSecret []mod
+		policy   mod
+		want     string
+		phase    string
 	}{
-		"Glob":     {"A mount with a wildcard would give access to other paths.", []mod{withAccess("Shared"), with("status.atProvider.mount", "k+v")}, nil, "FALSE PathNotExact", "Failed"},
-		"Quote":    {"A mount with a quote would end the path in the policy.", []mod{withAccess("Shared"), with("status.atProvider.mount", `a" { }`)}, nil, "FALSE PathNotExact", "Failed"},
-		"Template": {"A mount with a template, which OpenBao would replace.", []mod{withAccess("Shared"), with("status.atProvider.mount", "{{identity.entity.id}}")}, nil, "FALSE PathNotExact", "Failed"},
-		"Record":   {"A mount that is the path of a record of another namespace.", []mod{withAccess("Shared"), with("status.atProvider.mount", "kv/data/contracts/billing/web")}, nil, "FALSE PathNotExact", "Failed"},
-		"Conflict": {"Another object owns the policy.", []mod{withAccess("Shared")}, said("Ready", "False", "Conflict", "taken", 1), "FALSE Conflict", "Conflict"},
-		"Denied":   {"The provider may not write policies.", []mod{withAccess("Shared")}, said("Ready", "Unknown", "PermissionDenied", "denied", 1), "UNKNOWN PermissionDenied", "Failed"},
+		"Glob": {"A mount with a wildcard would give access to other paths.", []mod{withAccess("Shared"), with("status.atProvider.mount", "k+v")}, nil,
+			"FALSE PathNotExact", "Failed"},
+		"Quote": {"A mount with a quote would end the path in the policy.", []mod{withAccess("Shared"), with("status.atProvider.mount", `a" { }`)}, nil,
+			"FALSE PathNotExact", "Failed"},
+		"Template": {"A mount with a template, which OpenBao would replace.",
+			[]mod{withAccess("Shared"), with("status.atProvider.mount", "{{identity.entity.id}}")}, nil, "FALSE PathNotExact", "Failed"},
+		"KV secret": {"A mount that is the path of a KV secret of another namespace.",
+			[]mod{withAccess("Shared"), with("status.atProvider.mount", "kv/data/contracts/billing/web")}, nil, "FALSE PathNotExact", "Failed"},
+		"Conflict": {"Another object owns the policy.", []mod{withAccess("Shared")}, withCondition("Ready", "False", "Conflict", "taken", 1), "FALSE Conflict",
+			"Conflict"},
+		"Denied": {"The provider may not write policies.", []mod{withAccess("Shared")}, withCondition("Ready", "Unknown", "PermissionDenied", "denied", 1),
+			"UNKNOWN PermissionDenied", "Failed"},
 		"Create": {"OpenBao refuses the policy, which only the Synced condition of the Policy shows.", []mod{withAccess("Shared")}, func(obj map[string]any) {
-			said("Ready", "False", "Creating", "", 1)(obj)
-			said("Synced", "False", "ReconcileError", "refused", 1)(obj)
+			withCondition("Ready", "False", "Creating", "", 1)(obj)
+			withCondition("Synced", "False", "ReconcileError", "refused", 1)(obj)
 		}, "FALSE ReconcileError", "DatabaseCreated"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			p := &plane{t: t, observed: everything()}
+			p := &controlPlane{t: t, observed: everything()}
 			delete(p.observed, "external-secret")
-			p.says("credential", tc.record...)
+			p.update("credential", tc.kvSecret...)
 			p.run(xr(kubernetes))
 			if tc.policy != nil {
-				p.says("policy", tc.policy)
+				p.update("policy", tc.policy)
 			}
 			p.run(xr(kubernetes))
 			if got := p.condition("AccessReady"); got != tc.want {
@@ -54,7 +60,7 @@ func TestAccessImpossible(t *testing.T) {
 // TestAccessUnknown verifies that the access objects stay while the BaoSecret has no status.
 func TestAccessUnknown(t *testing.T) {
 	p := ownAccess(t)
-	p.says("credential", without("status"))
+	p.update("credential", without("status"))
 	p.run(xr())
 	p.run(xr())
 	if diff := cmp.Diff(all, p.names()); diff != "" {
@@ -81,7 +87,7 @@ func TestAccessDeleted(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			p := ownAccess(t)
-			p.says("credential", said("Ready", "Unknown", "Sealed", "sealed", 1))
+			p.update("credential", withCondition("Ready", "Unknown", "Sealed", "sealed", 1))
 			for _, name := range tc.deleted {
 				delete(p.observed, name)
 			}

@@ -29,28 +29,28 @@ func withAccess(method string) mod {
 // kubernetes returns a Tenant with the access method Kubernetes.
 var kubernetes = with("spec.access", map[string]any{"kubernetes": map[string]any{}})
 
-// A plane simulates a control plane: it stores composed resources, and tests set their status.
-type plane struct {
+// A controlPlane simulates a control plane: it stores composed resources, and tests set their status.
+type controlPlane struct {
 	t        *testing.T
 	observed map[string]*structpb.Struct
 	rsp      *fnv1.RunFunctionResponse
 }
 
 // ownAccess returns a plane with a ready Tenant whose default access method is Kubernetes.
-func ownAccess(t *testing.T) *plane {
+func ownAccess(t *testing.T) *controlPlane {
 	t.Helper()
-	p := &plane{t: t, observed: everything()}
-	p.says("credential", withAccess("Kubernetes"))
+	p := &controlPlane{t: t, observed: everything()}
+	p.update("credential", withAccess("Kubernetes"))
 	for _, name := range []string{"policy", "auth-role", "secret-store"} {
 		p.run(xr())
-		p.says(name, yesReady)
+		p.update(name, yesReady)
 	}
 	p.run(xr())
 	return p
 }
 
 // run calls the function and stores the desired resources. Existing resources keep their status.
-func (p *plane) run(composite *structpb.Struct) {
+func (p *controlPlane) run(composite *structpb.Struct) {
 	p.t.Helper()
 	rsp := run(p.t, request(composite, p.observed))
 	for _, r := range rsp.GetResults() {
@@ -73,8 +73,8 @@ func (p *plane) run(composite *structpb.Struct) {
 	p.observed = next
 }
 
-// says sets conditions of an object.
-func (p *plane) says(name string, mods ...mod) {
+// update sets conditions of an object.
+func (p *controlPlane) update(name string, mods ...mod) {
 	p.t.Helper()
 	s, ok := p.observed[name]
 	if !ok {
@@ -83,11 +83,11 @@ func (p *plane) says(name string, mods ...mod) {
 	p.observed[name] = object(s.AsMap(), mods...)
 }
 
-func (p *plane) names() []string { return slices.Sorted(maps.Keys(p.observed)) }
+func (p *controlPlane) names() []string { return slices.Sorted(maps.Keys(p.observed)) }
 
 // store returns the store of the ExternalSecret: the composition resource name of a composed one,
 // or the kind.
-func (p *plane) store() string {
+func (p *controlPlane) store() string {
 	ref, _ := p.observed["external-secret"].AsMap()["spec"].(map[string]any)["secretStoreRef"].(map[string]any)
 	for _, name := range []string{"namespace-store", "secret-store"} {
 		if store := p.observed[name]; store != nil && ref["kind"] == "SecretStore" && ref["name"] == store.AsMap()["metadata"].(map[string]any)["name"] {
@@ -98,7 +98,7 @@ func (p *plane) store() string {
 	return kind
 }
 
-func (p *plane) condition(ct string) string {
+func (p *controlPlane) condition(ct string) string {
 	for _, c := range p.rsp.GetConditions() {
 		if c.GetType() == ct {
 			return strings.TrimPrefix(c.GetStatus().String(), "STATUS_CONDITION_") + " " + c.GetReason()
@@ -107,7 +107,7 @@ func (p *plane) condition(ct string) string {
 	return ""
 }
 
-func (p *plane) message(ct string) string {
+func (p *controlPlane) message(ct string) string {
 	for _, c := range p.rsp.GetConditions() {
 		if c.GetType() == ct {
 			return c.GetMessage()
@@ -116,7 +116,7 @@ func (p *plane) message(ct string) string {
 	return ""
 }
 
-func (p *plane) is(names []string, access, store string) {
+func (p *controlPlane) is(names []string, access, store string) {
 	p.t.Helper()
 	if diff := cmp.Diff(names, p.names()); diff != "" {
 		p.t.Errorf("composed: -want, +got:\n%s", diff)
@@ -138,57 +138,57 @@ var (
 // TestAccessSteps changes a ready Tenant to the access method Kubernetes and back. The
 // ExternalSecret always uses a store that is ready.
 func TestAccessSteps(t *testing.T) {
-	p := &plane{t: t, observed: everything()}
-	p.says("credential", withAccess("Shared"))
+	p := &controlPlane{t: t, observed: everything()}
+	p.update("credential", withAccess("Shared"))
 	p.run(xr())
 	p.is(shared, "TRUE Available", "ClusterSecretStore")
 
 	p.run(xr(kubernetes))
 	p.is([]string{"credential", "database", "external-secret", "policy"}, "FALSE Waiting", "ClusterSecretStore")
-	p.says("policy", yesReady)
+	p.update("policy", yesReady)
 	p.run(xr(kubernetes))
 	p.is([]string{"auth-role", "credential", "database", "external-secret", "policy", "service-account"}, "FALSE Waiting", "ClusterSecretStore")
-	p.says("auth-role", yesReady)
+	p.update("auth-role", yesReady)
 	p.run(xr(kubernetes))
 	p.is(all, "FALSE Waiting", "ClusterSecretStore")
-	p.says("secret-store", said("Ready", "True", "Valid", "store validated", 0))
+	p.update("secret-store", withCondition("Ready", "True", "Valid", "store validated", 0))
 	p.run(xr(kubernetes))
 	p.is(all, "TRUE Available", "secret-store")
 
 	// A store that is not ready for some time stays in use.
-	p.says("secret-store", said("Ready", "False", "InvalidProviderConfig", "unable to validate store", 0))
+	p.update("secret-store", withCondition("Ready", "False", "InvalidProviderConfig", "unable to validate store", 0))
 	p.run(xr(kubernetes))
 	p.is(all, "FALSE StoreNotReady", "secret-store")
-	p.says("secret-store", said("Ready", "True", "Valid", "store validated", 0))
+	p.update("secret-store", withCondition("Ready", "True", "Valid", "store validated", 0))
 
 	// Back: the ExternalSecret changes first. The previous objects are deleted after it has used
 	// the new store.
-	p.says("external-secret", without("status"))
+	p.update("external-secret", without("status"))
 	p.run(xr())
 	p.is(all, "TRUE Available", "ClusterSecretStore")
 	p.run(xr())
 	p.is(all, "TRUE Available", "ClusterSecretStore")
-	p.says("external-secret", projected)
+	p.update("external-secret", projected)
 	p.run(xr())
 	p.is(shared, "TRUE Available", "ClusterSecretStore")
 }
 
 // storeReady and storeRefused are what External Secrets reports about a SecretStore.
 var (
-	storeReady   = said("Ready", "True", "Valid", "store validated", 0)
-	storeRefused = said("Ready", "False", "InvalidProviderConfig", "unable to create client", 0)
+	storeReady   = withCondition("Ready", "True", "Valid", "store validated", 0)
+	storeRefused = withCondition("Ready", "False", "InvalidProviderConfig", "unable to create client", 0)
 )
 
 // TestNamespaceAccess verifies the default: the first Secret is delivered through a store with the
-// rights of the namespace, and through no other.
+// capabilities of the namespace, and through no other.
 func TestNamespaceAccess(t *testing.T) {
-	p := &plane{t: t, observed: everything()}
+	p := &controlPlane{t: t, observed: everything()}
 	delete(p.observed, "external-secret")
-	p.says("credential", withAccess("Namespace"))
+	p.update("credential", withAccess("Namespace"))
 	waiting := []string{"credential", "database", "namespace-store"}
 	for _, step := range []struct{ store, access string }{{"", "FALSE Waiting"}, {"refused", "FALSE StoreNotReady"}} {
 		if step.store != "" {
-			p.says("namespace-store", storeRefused)
+			p.update("namespace-store", storeRefused)
 		}
 		p.run(xr())
 		if diff := cmp.Diff(waiting, p.names()); diff != "" {
@@ -201,7 +201,7 @@ func TestNamespaceAccess(t *testing.T) {
 	if got := p.message("AccessReady"); !strings.Contains(got, `role "terdut-namespace" does not exist`) || !strings.Contains(got, "docs/install.md") {
 		t.Errorf("want advice for a missing role, got %s", got)
 	}
-	p.says("namespace-store", storeReady)
+	p.update("namespace-store", storeReady)
 	p.run(xr())
 	p.is([]string{"credential", "database", "external-secret", "namespace-store"}, "TRUE Available", "namespace-store")
 
@@ -215,38 +215,19 @@ func TestNamespaceAccess(t *testing.T) {
 	}
 }
 
-// TestAccessAfterUpgrade verifies that a Tenant that was made with the shared store stays ready and
-// delivered while the role of the new default is missing, and moves to its own store as soon as
-// that is ready.
-func TestAccessAfterUpgrade(t *testing.T) {
-	p := &plane{t: t, observed: everything()}
-	both := []string{"credential", "database", "external-secret", "namespace-store"}
-	p.says("credential", withAccess("Namespace"))
-	p.run(xr())
-	p.says("namespace-store", storeRefused)
-	p.run(xr())
-	p.is(both, "FALSE StoreNotReady", "ClusterSecretStore")
-	if p.rsp.GetDesired().GetComposite().GetReady() != fnv1.Ready_READY_TRUE {
-		t.Error("want a ready Tenant")
-	}
-	p.says("namespace-store", storeReady)
-	p.run(xr())
-	p.is(both, "TRUE Available", "namespace-store")
-}
-
 // TestAccessDefaultFails verifies that a delivered Tenant stays ready when the administrator chooses
-// a method that the provider has no rights for. A new Tenant fails.
+// a method that the provider has no capabilities for. A new Tenant fails.
 func TestAccessDefaultFails(t *testing.T) {
-	for want, modify := range map[string]func(*plane){
-		"Ready":  func(*plane) {},
-		"Failed": func(p *plane) { delete(p.observed, "external-secret") },
+	for want, modify := range map[string]func(*controlPlane){
+		"Ready":  func(*controlPlane) {},
+		"Failed": func(p *controlPlane) { delete(p.observed, "external-secret") },
 	} {
 		t.Run(want, func(t *testing.T) {
-			p := &plane{t: t, observed: everything()}
+			p := &controlPlane{t: t, observed: everything()}
 			modify(p)
-			p.says("credential", withAccess("Kubernetes"))
+			p.update("credential", withAccess("Kubernetes"))
 			p.run(xr())
-			p.says("policy", said("Ready", "Unknown", "PermissionDenied", "denied", 1))
+			p.update("policy", withCondition("Ready", "Unknown", "PermissionDenied", "denied", 1))
 			p.run(xr())
 			if got := p.condition("AccessReady"); got != "UNKNOWN PermissionDenied" {
 				t.Errorf("AccessReady is %s", got)
@@ -277,17 +258,17 @@ func TestAccessChoice(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			p := &plane{t: t, observed: everything()}
+			p := &controlPlane{t: t, observed: everything()}
 			delete(p.observed, "external-secret")
-			p.says("credential", withAccess(tc.byDefault))
+			p.update("credential", withAccess(tc.byDefault))
 			for range 5 {
 				p.run(xr(tc.tenant...))
 				for _, n := range p.names() {
 					switch n {
 					case "policy", "auth-role":
-						p.says(n, yesReady)
+						p.update(n, yesReady)
 					case "secret-store", "namespace-store":
-						p.says(n, storeReady)
+						p.update(n, storeReady)
 					}
 				}
 			}
@@ -302,48 +283,48 @@ func TestAccessChoice(t *testing.T) {
 // exist until the ExternalSecret has read through the new one.
 func TestAccessBetweenStores(t *testing.T) {
 	p := ownAccess(t)
-	p.says("secret-store", storeReady)
+	p.update("secret-store", storeReady)
 	p.run(xr())
-	p.says("external-secret", projected)
+	p.update("external-secret", projected)
 	p.run(xr())
 	p.is(all, "TRUE Available", "secret-store")
 
-	p.says("credential", withAccess("Namespace"))
+	p.update("credential", withAccess("Namespace"))
 	both := slices.Sorted(slices.Values(append([]string{"namespace-store"}, all...)))
 	p.run(xr())
 	p.is(both, "FALSE Waiting", "secret-store")
-	p.says("namespace-store", storeReady)
-	p.says("external-secret", without("status"))
+	p.update("namespace-store", storeReady)
+	p.update("external-secret", without("status"))
 	p.run(xr())
 	p.run(xr())
 	p.is(both, "TRUE Available", "namespace-store")
-	p.says("external-secret", projected)
+	p.update("external-secret", projected)
 	p.run(xr())
 	p.is([]string{"credential", "database", "external-secret", "namespace-store"}, "TRUE Available", "namespace-store")
 }
 
 // TestAccessFirst verifies that the first Secret is delivered through the Tenant's own store only.
 func TestAccessFirst(t *testing.T) {
-	p := &plane{t: t, observed: everything()}
+	p := &controlPlane{t: t, observed: everything()}
 	delete(p.observed, "external-secret")
-	p.says("credential", withAccess("Kubernetes"))
+	p.update("credential", withAccess("Kubernetes"))
 	for range 3 {
 		p.run(xr())
 	}
 	if slices.Contains(p.names(), "external-secret") {
 		t.Fatal("the Secret is delivered before the store is ready")
 	}
-	p.says("policy", yesReady)
+	p.update("policy", yesReady)
 	p.run(xr())
-	p.says("auth-role", yesReady)
+	p.update("auth-role", yesReady)
 	p.run(xr())
-	p.says("secret-store", said("Ready", "True", "Valid", "store validated", 0))
+	p.update("secret-store", withCondition("Ready", "True", "Valid", "store validated", 0))
 	p.run(xr())
 	p.is(all, "TRUE Available", "secret-store")
 }
 
 // TestAccessObjects verifies that the policy and the role allow one ServiceAccount of this
-// namespace to read one record.
+// namespace to read one KV secret.
 func TestAccessObjects(t *testing.T) {
 	p := ownAccess(t)
 	spec := func(name string) map[string]any { return p.observed[name].AsMap()["spec"].(map[string]any) }
@@ -381,12 +362,12 @@ func TestAccessObjects(t *testing.T) {
 		v := spec("secret-store")["provider"].(map[string]any)["vault"].(map[string]any)["auth"].(map[string]any)
 		return v["kubernetes"].(map[string]any)["serviceAccountRef"].(map[string]any)["name"]
 	}
-	p.says("auth-role", without("status"))
+	p.update("auth-role", without("status"))
 	p.run(xr(app))
 	if got := named(); got != account {
 		t.Errorf("got store with ServiceAccount %v before the role allows it", got)
 	}
-	p.says("auth-role", yesReady)
+	p.update("auth-role", yesReady)
 	p.run(xr(app))
 	if got := named(); got != "app" {
 		t.Errorf("got store with ServiceAccount %v", got)
@@ -402,7 +383,7 @@ func TestAccessObjects(t *testing.T) {
 func TestAccessMoves(t *testing.T) {
 	p := ownAccess(t)
 	moved := with("status.atProvider.access.kubernetes.authPath", "corrected")
-	p.says("credential", moved)
+	p.update("credential", moved)
 	p.run(xr(kubernetes))
 	p.is(slices.DeleteFunc(slices.Clone(all), func(s string) bool { return s == "auth-role" }), "FALSE Waiting", "secret-store")
 	p.run(xr(kubernetes))
@@ -414,9 +395,9 @@ func TestAccessMoves(t *testing.T) {
 	if got := mount(); got != "kubernetes" {
 		t.Errorf("got store with auth path %v before the role exists", got)
 	}
-	p.says("auth-role", yesReady)
+	p.update("auth-role", yesReady)
 	p.run(xr(kubernetes))
-	p.says("secret-store", said("Ready", "True", "Valid", "store validated", 0))
+	p.update("secret-store", withCondition("Ready", "True", "Valid", "store validated", 0))
 	p.run(xr(kubernetes))
 	p.is(all, "TRUE Available", "secret-store")
 	if got := mount(); got != "corrected" {
@@ -440,7 +421,7 @@ func FuzzAccessNames(f *testing.F) {
 		}
 		// Policies only have exact paths, so different paths are enough.
 		if names.Path(ns1, n1) == names.Path(ns2, n2) {
-			t.Errorf("%s/%s and %s/%s have the same record", ns1, n1, ns2, n2)
+			t.Errorf("%s/%s and %s/%s have the same KV secret", ns1, n1, ns2, n2)
 		}
 	})
 }

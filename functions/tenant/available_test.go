@@ -10,8 +10,9 @@ import (
 // that the phase matches. Causes that a user must resolve come first, then temporary failures, then
 // steps that wait.
 func TestAvailable(t *testing.T) {
-	taken := said("Ready", "False", "SecretSyncedError", "target is owned by another ExternalSecret", 0)
-	down := []mod{said("RecordReady", "Unknown", "Unreachable", "OpenBao does not answer.", 1), said("Ready", "Unknown", "Unreachable", "OpenBao does not answer.", 1)}
+	taken := withCondition("Ready", "False", "SecretSyncedError", "target is owned by another ExternalSecret", 0)
+	down := []mod{withCondition("KVSecretReady", "Unknown", "Unreachable", "OpenBao does not answer.", 1),
+		withCondition("Ready", "Unknown", "Unreachable", "OpenBao does not answer.", 1)}
 	both := func(credential, database, secret []mod) map[string]*structpb.Struct {
 		all := everything()
 		all["credential"] = object(all["credential"].AsMap(), credential...)
@@ -29,25 +30,28 @@ func TestAvailable(t *testing.T) {
 			both(down, nil, []mod{taken}), "FALSE Conflict", "Conflict",
 		},
 		"a lost database, while OpenBao is down": {
-			both(down, []mod{said("PreflightPassed", "False", "DataLost", "The database is gone.", 1), said("Ready", "False", "DataLost", "The database is gone.", 1)}, nil),
+			both(down, []mod{withCondition("PreflightPassed", "False", "DataLost", "The database is gone.", 1),
+				withCondition("Ready", "False", "DataLost", "The database is gone.", 1)}, nil),
 			"FALSE DataLost", "Failed",
 		},
 		"an extension that the server does not offer": {
-			both(nil, []mod{said("ExtensionsReady", "False", "ExtensionUnavailable", "Check the spelling.", 1), said("Ready", "False", "ExtensionUnavailable", "Check the spelling.", 1)}, nil),
+			both(nil, []mod{withCondition("ExtensionsReady", "False", "ExtensionUnavailable", "Check the spelling.", 1),
+				withCondition("Ready", "False", "ExtensionUnavailable", "Check the spelling.", 1)}, nil),
 			"FALSE ExtensionUnavailable", "Failed",
 		},
 		"a server that does not answer, before anything was created": {
 			map[string]*structpb.Struct{"database": observedDatabase(
-				said("PreflightPassed", "Unknown", "InstanceUnreachable", "PostgreSQL does not answer.", 1), said("Ready", "Unknown", "InstanceUnreachable", "PostgreSQL does not answer.", 1),
+				withCondition("PreflightPassed", "Unknown", "InstanceUnreachable", "PostgreSQL does not answer.", 1),
+				withCondition("Ready", "Unknown", "InstanceUnreachable", "PostgreSQL does not answer.", 1),
 			)},
 			"UNKNOWN InstanceUnreachable", "Planned",
 		},
 		"a new password that has not logged in yet": {
-			everythingWith("database", with("status.atProvider.credentialVersion", "openbao/0b5c/0")), "FALSE Waiting", "CredentialProjected",
+			everythingWith("database", loggedIn(0)), "FALSE Waiting", "CredentialProjected",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &plane{t: t, rsp: run(t, request(xr(), tc.observed))}
+			p := &controlPlane{t: t, rsp: run(t, request(xr(), tc.observed))}
 			if got, phase := p.condition("Available"), verdictOf(p.rsp).Phase; got != tc.want || phase != tc.phase {
 				t.Errorf("want %s in phase %s, got %s in phase %s", tc.want, tc.phase, got, phase)
 			}

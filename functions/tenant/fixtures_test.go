@@ -52,8 +52,8 @@ func without(path string) mod {
 	}
 }
 
-// said adds a condition for a generation.
-func said(conditionType, status, reason, message string, generation int) mod {
+// withCondition adds a condition for a generation.
+func withCondition(conditionType, status, reason, message string, generation int) mod {
 	return func(obj map[string]any) {
 		c := map[string]any{"type": conditionType, "status": status, "reason": reason, "lastTransitionTime": "2026-01-02T03:04:05Z"}
 		if message != "" {
@@ -86,7 +86,7 @@ func list(v any) []any {
 func yes(generation int, types ...string) mod {
 	return func(obj map[string]any) {
 		for _, t := range types {
-			said(t, "True", "Passed", "", generation)(obj)
+			withCondition(t, "True", "Passed", "", generation)(obj)
 		}
 	}
 }
@@ -219,16 +219,16 @@ func observedCredential(mods ...mod) *structpb.Struct {
 	}, mods...)...)
 }
 
-// stored makes a BaoSecret ready with a version of the record.
+// stored makes a BaoSecret ready with a version of the KV secret.
 func stored(obj map[string]any) {
 	with("status.atProvider.version", 1)(obj)
 	withAccess("Shared")(obj)
 	with("status.atProvider.url", "https://bao.example.org/v1/kv/data/tenants/shop/orders")(obj)
 	with("status.atProvider.deletionPolicy", "Retain")(obj)
-	yes(1, "RecordReady", "Ready", "Synced")(obj)
+	yes(1, "KVSecretReady", "Ready", "Synced")(obj)
 }
 
-// wantExternalSecret returns the desired ExternalSecret of xr for the record of stored.
+// wantExternalSecret returns the desired ExternalSecret of xr for the KV secret of stored.
 func wantExternalSecret(mods ...mod) *structpb.Struct {
 	return object(map[string]any{
 		"apiVersion": "external-secrets.io/v1",
@@ -245,7 +245,7 @@ func wantExternalSecret(mods ...mod) *structpb.Struct {
 	}, mods...)
 }
 
-// pinned sets the version of the record in an ExternalSecret.
+// pinned sets the version of the KV secret in an ExternalSecret.
 func pinned(version string) mod {
 	return func(obj map[string]any) {
 		spec := obj["spec"].(map[string]any)
@@ -253,9 +253,9 @@ func pinned(version string) mod {
 	}
 }
 
-// recreated sets the time when the record was written in an ExternalSecret.
+// recreated sets the time when the KV secret was written in an ExternalSecret.
 func recreated(obj map[string]any) {
-	with("metadata.annotations", map[string]any{"terdut.ryuvia.com/record-created": "2026-11-30T10:00:00Z"})(obj)
+	with("metadata.annotations", map[string]any{"terdut.ryuvia.com/kv-version-created": "2026-11-30T10:00:00Z"})(obj)
 }
 
 func observedExternalSecret(mods ...mod) *structpb.Struct {
@@ -267,14 +267,19 @@ func projected(obj map[string]any) {
 	with("status.refreshTime", "2026-01-02T03:04:05Z")(obj)
 	with("status.syncedResourceVersion", "1-0123456789abcdef")(obj)
 	with("status.binding.name", "orders-db")(obj)
-	said("Ready", "True", "SecretSynced", "secret synced", 0)(obj)
+	withCondition("Ready", "True", "SecretSynced", "secret synced", 0)(obj)
+}
+
+// loggedIn sets the version of the KV secret with which a PGDatabase or PGLogin last logged in.
+func loggedIn(version int) mod {
+	return with("status.atProvider.credentialVersion", map[string]any{"id": "opaque", "kv": map[string]any{"version": version}})
 }
 
 // provisioned is the status of a PGDatabase after the database was created.
 func provisioned(obj map[string]any) {
 	consumer(obj)
 	with("status.atProvider.databaseOID", 16384)(obj)
-	with("status.atProvider.credentialVersion", "openbao/0b5c/1")(obj)
+	loggedIn(1)(obj)
 	with("status.atProvider.deletionPolicy", "Retain")(obj)
 	with("status.atProvider.extensions", []any{map[string]any{"name": "pgcrypto", "schema": "public"}})(obj)
 	yes(1, "PreflightPassed", "RoleReady", "DatabaseReady", "ExtensionsReady", "Synced")(obj)

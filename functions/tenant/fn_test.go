@@ -73,8 +73,9 @@ func (s step) response() *fnv1.RunFunctionResponse {
 		head, message, _ := strings.Cut(text, ": ")
 		fields := strings.FieldsFunc(head, func(r rune) bool { return r == '=' || r == ' ' })
 		c := &fnv1.Condition{
-			Type:   fields[0],
-			Status: map[string]fnv1.Status{"True": fnv1.Status_STATUS_CONDITION_TRUE, "False": fnv1.Status_STATUS_CONDITION_FALSE, "Unknown": fnv1.Status_STATUS_CONDITION_UNKNOWN}[fields[1]],
+			Type: fields[0],
+			Status: map[string]fnv1.Status{"True": fnv1.Status_STATUS_CONDITION_TRUE, "False": fnv1.Status_STATUS_CONDITION_FALSE,
+				"Unknown": fnv1.Status_STATUS_CONDITION_UNKNOWN}[fields[1]],
 			Reason: fields[2],
 			Target: fnv1.Target_TARGET_COMPOSITE_AND_CLAIM.Enum(),
 		}
@@ -90,6 +91,7 @@ func (s step) response() *fnv1.RunFunctionResponse {
 func status(phase string, fields ...any) map[string]any {
 	s := map[string]any{
 		"phase": phase, "database": "shop_orders", "owner": "shop_orders", "secretRef": map[string]any{"name": "orders-db"}, "observedGeneration": 1,
+		"deletionPolicy": "Retain",
 	}
 	for i := 0; i < len(fields); i += 2 {
 		s[fields[i].(string)] = fields[i+1]
@@ -100,17 +102,17 @@ func status(phase string, fields ...any) map[string]any {
 // endpoint are the fields of the status when the connection settings are known.
 var endpoint = []any{"host", "db.example.org", "hostaddr", "192.0.2.7", "port", 5432}
 
-// withRecord are the fields of the status when the credential is stored.
-var withRecord = append([]any{"kvURL", "https://bao.example.org/v1/kv/data/tenants/shop/orders", "deletionPolicy", "Retain"}, endpoint...)
+// withKVSecret are the fields of the status when the credential is stored.
+var withKVSecret = append([]any{"kvURL", "https://bao.example.org/v1/kv/data/tenants/shop/orders"}, endpoint...)
 
 // complete are the fields of the status when all resources exist.
-var complete = append([]any{"extensions", []any{"pgcrypto"}}, withRecord...)
+var complete = append([]any{"extensions", []any{"pgcrypto"}}, withKVSecret...)
 
 const (
 	noCredential = "CredentialReady=False Waiting: The credential is stored after the preflight checks of the PGDatabase."
 	noDatabase   = "DatabaseReady=False Waiting: The role, the database and the extensions are created after the credential is stored."
 	sharedAccess = "AccessReady=True Available"
-	noAccess     = "AccessReady=False Waiting: Access to the record is being set up."
+	noAccess     = "AccessReady=False Waiting: Access to the KV secret is being set up."
 	noSecret     = "SecretProjected=False Waiting: The Secret is delivered after the database, the credential and the access are ready."
 	noLogin      = "LoginVerified=False Waiting: The login is verified after the database is ready and the Secret is delivered."
 )
@@ -159,7 +161,7 @@ func TestRunFunction(t *testing.T) {
 		"PreflightPassed": {
 			reason: "The preflight checks were successful, so the credential is created.",
 			req: request(xr(), map[string]*structpb.Struct{"database": observedDatabase(consumer, yes(1, "PreflightPassed", "Synced"),
-				said("RoleReady", "False", "CredentialNotReady", "BaoSecret is missing.", 1))}),
+				withCondition("RoleReady", "False", "CredentialNotReady", "BaoSecret is missing.", 1))}),
 			want: step{
 				resources: map[string]*structpb.Struct{"database": wantDatabase(), "credential": wantCredential()},
 				xrReady:   fnv1.Ready_READY_FALSE,
@@ -174,14 +176,14 @@ func TestRunFunction(t *testing.T) {
 			reason: "The credential exists, but the database does not.",
 			req: request(xr(), map[string]*structpb.Struct{
 				"database": observedDatabase(consumer, yes(1, "PreflightPassed", "RoleReady", "Synced"),
-					said("DatabaseReady", "False", "Pending", "Creating.", 1)),
+					withCondition("DatabaseReady", "False", "Pending", "Creating.", 1)),
 				"credential": observedCredential(stored),
 			}),
 			want: step{
 				resources: map[string]*structpb.Struct{"database": wantDatabase(), "credential": wantCredential()},
 				ready:     []string{"credential"},
 				xrReady:   fnv1.Ready_READY_FALSE,
-				status:    status("RoleCreated", withRecord...),
+				status:    status("RoleCreated", withKVSecret...),
 				conditions: []string{
 					"CredentialReady=True Available", noDatabase, sharedAccess, noSecret, noLogin, because(noDatabase),
 				},
@@ -211,7 +213,7 @@ func TestRunFunction(t *testing.T) {
 		"Projected": {
 			reason: "The Secret is delivered, but the login was not verified.",
 			req: request(xr(), map[string]*structpb.Struct{
-				"database":        observedDatabase(provisioned, said("LoginVerified", "Unknown", "Pending", "Not tried yet.", 1)),
+				"database":        observedDatabase(provisioned, withCondition("LoginVerified", "Unknown", "Pending", "Not tried yet.", 1)),
 				"credential":      observedCredential(stored),
 				"external-secret": observedExternalSecret(projected),
 			}),
@@ -249,7 +251,7 @@ func TestRunFunction(t *testing.T) {
 		"Conflict": {
 			reason: "After a conflict, no password is created.",
 			req: request(xr(), map[string]*structpb.Struct{
-				"database": observedDatabase(consumer, said("PreflightPassed", "False", "Conflict", "Role is taken.", 1)),
+				"database": observedDatabase(consumer, withCondition("PreflightPassed", "False", "Conflict", "Role is taken.", 1)),
 			}),
 			want: step{
 				resources:  map[string]*structpb.Struct{"database": wantDatabase()},

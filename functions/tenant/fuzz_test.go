@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -60,11 +62,15 @@ func checkKept(t *testing.T, req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunction
 }
 
 // TestMalformedObservedState replaces each field of all observed objects with each kind of junk.
+// A fatal result must name the object with the junk.
 func TestMalformedObservedState(t *testing.T) {
 	roots := func() map[string]*structpb.Struct {
 		r := everything()
 		r["xr"] = xr(with("spec.database", "a"), with("spec.owner", "b"), with("spec.secretName", "c"), with("spec.rotation.trigger", "d"))
 		return r
+	}
+	if message := fatal(once(t, request(roots()["xr"], everything()))); message != "" {
+		t.Fatalf("without junk: %s", message)
 	}
 	for root, original := range roots() {
 		eachField(root, original, func(path string, _ func(*structpb.Value)) {
@@ -78,7 +84,12 @@ func TestMalformedObservedState(t *testing.T) {
 				composite := mutated["xr"]
 				delete(mutated, "xr")
 				req := request(composite, mutated)
-				checkKept(t, req, once(t, req))
+				rsp := once(t, req)
+				checkKept(t, req, rsp)
+				culprit := map[string]string{"xr": "composite: ", "credential": `"credential"|BaoSecret`}[root]
+				if message := fatal(rsp); message != "" && path != "xr.metadata.namespace" && !regexp.MustCompile(cmp.Or(culprit, root)).MatchString(message) {
+					t.Errorf("the fatal result blames a valid object: %s", message)
+				}
 				if t.Failed() {
 					t.Fatalf("with %s at %s", kind, path)
 				}
@@ -97,8 +108,12 @@ func FuzzRunFunction(f *testing.F) {
 		f.Add(b)
 	}
 	seed(&fnv1.RunFunctionRequest{})
-	seed(request(xr(), nil))
-	seed(request(xr(), everything()))
+	for _, healthy := range []*fnv1.RunFunctionRequest{request(xr(), nil), request(xr(), everything())} {
+		if message := fatal(once(f, healthy)); message != "" {
+			f.Fatal(message)
+		}
+		seed(healthy)
+	}
 	seed(request(xr(with("spec", []any{nil, map[string]any{}})), everything()))
 	seed(request(xr(), everythingWith("database", with("status", nil))))
 	seed(request(xr(), everythingWith("credential", with("spec.forProvider.data", []any{nil, 5, map[string]any{"key": "uri"}}))))

@@ -59,7 +59,7 @@ func TestCreationOrder(t *testing.T) {
 	}{
 		"NotSynced": {
 			reason:   "Ready does not count while Synced is False.",
-			observed: everythingWith("database", said("Synced", "False", "ReconcileError", "boom", 1)),
+			observed: everythingWith("database", withCondition("Synced", "False", "ReconcileError", "boom", 1)),
 			want:     verdict{Resources: databaseWaits, Phase: "CredentialProjected"},
 		},
 		"SyncedUnsaid": {
@@ -69,7 +69,7 @@ func TestCreationOrder(t *testing.T) {
 		},
 		"LoginNotVerified": {
 			reason:   "The login must be verified, too.",
-			observed: everythingWith("database", said("LoginVerified", "False", "LoginRejected", "no", 1)),
+			observed: everythingWith("database", withCondition("LoginVerified", "False", "LoginRejected", "no", 1)),
 			want:     verdict{Resources: databaseWaits, Phase: "CredentialProjected"},
 		},
 		"ConditionOfOlderGeneration": {
@@ -80,12 +80,12 @@ func TestCreationOrder(t *testing.T) {
 		"GenerationOfWholeStatus": {
 			reason: "The observedGeneration of the status is the default for its conditions.",
 			observed: everythingWith("credential", with("status.observedGeneration", 3), with("metadata.generation", 3),
-				with("status.conditions", []any{}), yes(0, "RecordReady", "Ready", "Synced")),
+				with("status.conditions", []any{}), yes(0, "KVSecretReady", "Ready", "Synced")),
 			want: verdict{Resources: all, Ready: true, Phase: "Ready"},
 		},
 		"NoGenerationAtAll": {
 			reason:   "A condition without any observedGeneration does not count.",
-			observed: everythingWith("credential", with("status.conditions", []any{}), yes(0, "RecordReady", "Ready", "Synced")),
+			observed: everythingWith("credential", with("status.conditions", []any{}), yes(0, "KVSecretReady", "Ready", "Synced")),
 			want:     verdict{Resources: credentialWaits, Phase: "CredentialProjected"},
 		},
 		"OlderSpec": {
@@ -122,7 +122,7 @@ func TestCreationOrder(t *testing.T) {
 			want:     verdict{Resources: secretWaits, Phase: "CredentialProjected"},
 		},
 		"SecretOfOlderVersion": {
-			reason:   "The Secret keeps the previous version of the record until the new password has logged in.",
+			reason:   "The Secret keeps the previous version of the KV secret until the new password has logged in.",
 			observed: everythingWith("credential", with("status.atProvider.version", 2)),
 			want:     verdict{Resources: []string{"credential+", "database", "external-secret+"}, Phase: "CredentialProjected"},
 		},
@@ -137,12 +137,12 @@ func TestCreationOrder(t *testing.T) {
 		},
 		"LoginOfOlderVersion": {
 			reason:   "The last login was with the previous password.",
-			observed: everythingWith("database", with("status.atProvider.credentialVersion", "openbao/0b5c/11")),
+			observed: everythingWith("database", loggedIn(11)),
 			want:     verdict{Resources: []string{"credential+", "database", "external-secret+"}, Phase: "CredentialProjected"},
 		},
-		"LoginOfRecordOfBefore": {
-			reason:   "The record was recreated with the same version number.",
-			observed: everythingWith("database", with("status.atProvider.credentialVersion", "openbao/0b5c/1764530000/1")),
+		"LoginBeforeRecreation": {
+			reason:   "The KV secret was recreated with the same version number.",
+			observed: everythingWith("database", with("status.atProvider.credentialVersion.kv.createdTime", "2025-11-30T10:00:00Z")),
 			want:     verdict{Resources: []string{"credential+", "database", "external-secret+"}, Phase: "CredentialProjected"},
 		},
 		"SecretWithoutStatus": {
@@ -151,18 +151,19 @@ func TestCreationOrder(t *testing.T) {
 			want:     verdict{Resources: secretWaits, Phase: "ExternalSecretCreated"},
 		},
 		"StoreCannotRead": {
-			reason:   "The message has no cause, and the failure can be temporary.",
-			observed: everythingWith("external-secret", without("status"), said("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0)),
-			want:     verdict{Resources: secretWaits, Phase: "ExternalSecretCreated"},
+			reason: "The message has no cause, and the failure can be temporary.",
+			observed: everythingWith("external-secret", without("status"),
+				withCondition("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0)),
+			want: verdict{Resources: secretWaits, Phase: "ExternalSecretCreated"},
 		},
 		"SecretUnknown": {
 			reason:   "The status of the ExternalSecret is Unknown.",
-			observed: everythingWith("external-secret", said("Ready", "Unknown", "", "", 0)),
+			observed: everythingWith("external-secret", withCondition("Ready", "Unknown", "", "", 0)),
 			want:     verdict{Resources: secretWaits, Phase: "CredentialProjected"},
 		},
 		"CredentialNotSynced": {
 			reason:   "Ready does not count while Synced is False.",
-			observed: everythingWith("credential", said("Synced", "False", "ReconcileError", "boom", 1)),
+			observed: everythingWith("credential", withCondition("Synced", "False", "ReconcileError", "boom", 1)),
 			want:     verdict{Resources: credentialWaits, Phase: "CredentialProjected"},
 		},
 		"DatabaseOfOlderGeneration": {
@@ -173,7 +174,7 @@ func TestCreationOrder(t *testing.T) {
 		"WholeStatusOfOlderGeneration": {
 			reason: "The status is about an older generation.",
 			observed: everythingWith("credential", with("status.observedGeneration", 2), with("metadata.generation", 3),
-				with("status.conditions", []any{}), yes(0, "RecordReady", "Ready", "Synced")),
+				with("status.conditions", []any{}), yes(0, "KVSecretReady", "Ready", "Synced")),
 			want: verdict{Resources: credentialWaits, Phase: "CredentialProjected"},
 		},
 		"LaterStagesMissing": {
@@ -183,35 +184,37 @@ func TestCreationOrder(t *testing.T) {
 		},
 		"SecretImmutable": {
 			reason:   "A user must delete the immutable Secret.",
-			observed: everythingWith("external-secret", said("Ready", "False", "SecretSyncedError", "could not update secret, target is immutable", 0)),
+			observed: everythingWith("external-secret", withCondition("Ready", "False", "SecretSyncedError", "could not update secret, target is immutable", 0)),
 			want:     verdict{Resources: secretWaits, Phase: "Failed"},
 		},
 		"SecretRetained": {
-			reason:   "The record is empty.",
-			observed: everythingWith("external-secret", said("Ready", "True", "SecretSynced", "secret retained due to DeletionPolicy=Retain", 0)),
+			reason:   "The KV secret is empty.",
+			observed: everythingWith("external-secret", withCondition("Ready", "True", "SecretSynced", "secret retained due to DeletionPolicy=Retain", 0)),
 			want:     verdict{Resources: secretWaits, Phase: "CredentialProjected"},
 		},
-		"SecretOfSomebodyElse": {
-			reason:   "The Secret belongs to another object.",
-			observed: everythingWith("external-secret", without("status"), said("Ready", "False", "SecretSyncedError", "target is owned by another ExternalSecret", 0)),
-			want:     verdict{Resources: secretWaits, Phase: "Conflict"},
+		"SecretOfAnotherOwner": {
+			reason: "The Secret belongs to another object.",
+			observed: everythingWith("external-secret", without("status"),
+				withCondition("Ready", "False", "SecretSyncedError", "target is owned by another ExternalSecret", 0)),
+			want: verdict{Resources: secretWaits, Phase: "Conflict"},
 		},
 		"ServerUnreachable": {
 			reason: "An unreachable server is a temporary failure and does not change the phase.",
 			observed: everythingWith("database",
-				said("RoleReady", "Unknown", "InstanceUnreachable", "down", 1), said("DatabaseReady", "Unknown", "InstanceUnreachable", "down", 1),
-				said("ExtensionsReady", "Unknown", "InstanceUnreachable", "down", 1), said("Ready", "False", "InstanceUnreachable", "down", 1)),
+				withCondition("RoleReady", "Unknown", "InstanceUnreachable", "down", 1), withCondition("DatabaseReady", "Unknown", "InstanceUnreachable", "down", 1),
+				withCondition("ExtensionsReady", "Unknown", "InstanceUnreachable", "down", 1), withCondition("Ready", "False", "InstanceUnreachable", "down", 1)),
 			want: verdict{Resources: databaseWaits, Phase: "CredentialProjected"},
 		},
 		"DataLost": {
 			reason:   "An administrator must resolve a lost database.",
-			observed: everythingWith("database", said("DatabaseReady", "False", "DataLost", "gone", 1), said("Ready", "False", "DataLost", "gone", 1)),
+			observed: everythingWith("database", withCondition("DatabaseReady", "False", "DataLost", "gone", 1), withCondition("Ready", "False", "DataLost", "gone", 1)),
 			want:     verdict{Resources: databaseWaits, Phase: "Failed"},
 		},
 		"ConflictBeatsFailed": {
-			reason:   "A conflict comes first.",
-			observed: everythingWith("credential", said("RecordReady", "False", "Conflict", "x", 1), said("Ready", "False", "PermissionDenied", "x", 1)),
-			want:     verdict{Resources: credentialWaits, Phase: "Conflict"},
+			reason: "A conflict comes first.",
+			observed: everythingWith("credential", withCondition("KVSecretReady", "False", "Conflict", "x", 1),
+				withCondition("Ready", "False", "PermissionDenied", "x", 1)),
+			want: verdict{Resources: credentialWaits, Phase: "Conflict"},
 		},
 		"DatabaseDeletedByHand": {
 			reason:   "The PGDatabase is created again, and the other resources stay.",
@@ -242,9 +245,10 @@ func TestCreationOrder(t *testing.T) {
 			want: verdict{Resources: []string{"database"}, Phase: "Planned"},
 		},
 		"CredentialNotReady": {
-			reason:   "The Secret is delivered after the credential is ready.",
-			observed: map[string]*structpb.Struct{"database": observedDatabase(provisioned), "credential": observedCredential(stored, said("Synced", "False", "ReconcileError", "x", 1))},
-			want:     verdict{Resources: []string{"credential", "database"}, Phase: "DatabaseCreated"},
+			reason: "The Secret is delivered after the credential is ready.",
+			observed: map[string]*structpb.Struct{"database": observedDatabase(provisioned),
+				"credential": observedCredential(stored, withCondition("Synced", "False", "ReconcileError", "x", 1))},
+			want: verdict{Resources: []string{"credential", "database"}, Phase: "DatabaseCreated"},
 		},
 		"CredentialOnly": {
 			reason:   "The password is stored, but the role does not exist.",

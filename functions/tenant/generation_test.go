@@ -10,11 +10,14 @@ func TestObservedGeneration(t *testing.T) {
 		mods   []mod
 		want   float64
 	}{
-		"New":       {reason: "A new Tenant has no status.", want: 7},
-		"NotReady":  {reason: "Ready is already False.", mods: []mod{said("Ready", "False", "Creating", "", 6), with("status.observedGeneration", 6)}, want: 7},
-		"Followed":  {reason: "Ready is False for the new generation.", mods: []mod{said("Ready", "False", "Creating", "", 7), with("status.observedGeneration", 6)}, want: 7},
-		"Stale":     {reason: "Ready is True for the previous generation.", mods: []mod{yes(6, "Ready"), with("status.observedGeneration", 6)}, want: 6},
-		"Ahead":     {reason: "Ready has the new generation, but the status has the previous one.", mods: []mod{yes(7, "Ready"), with("status.observedGeneration", 6)}, want: 6},
+		"New": {reason: "A new Tenant has no status.", want: 7},
+		"NotReady": {reason: "Ready is already False.", mods: []mod{withCondition("Ready", "False", "Creating", "", 6), with("status.observedGeneration", 6)},
+			want: 7},
+		"Followed": {reason: "Ready is False for the new generation.",
+			mods: []mod{withCondition("Ready", "False", "Creating", "", 7), with("status.observedGeneration", 6)}, want: 7},
+		"Stale": {reason: "Ready is True for the previous generation.", mods: []mod{yes(6, "Ready"), with("status.observedGeneration", 6)}, want: 6},
+		"Ahead": {reason: "Ready has the new generation, but the status has the previous one.",
+			mods: []mod{yes(7, "Ready"), with("status.observedGeneration", 6)}, want: 6},
 		"Lost":      {reason: "The generation does not go back.", mods: []mod{yes(7, "Ready"), with("status.observedGeneration", 7)}, want: 7},
 		"Malformed": {reason: "An invalid status is replaced.", mods: []mod{with("status", "text")}, want: 7},
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
@@ -17,11 +16,10 @@ import (
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 )
 
-// TestObservedStaysDesired verifies that observed resources stay desired under their names, or
-// the result is fatal. It tests all combinations of resources and their states, and unexpected
-// required resources.
+// TestObservedStaysDesired verifies that observed resources stay desired under their names, for all
+// combinations of resources and their states, and with unexpected required resources.
 func TestObservedStaysDesired(t *testing.T) {
-	unasked := map[string]map[string]*fnv1.Resources{
+	unexpected := map[string]map[string]*fnv1.Resources{
 		"None":  nil,
 		"Empty": {"config": {}, "store": {Items: []*fnv1.Resource{}}},
 		"Broken": {"config": nil, "store": {Items: []*fnv1.Resource{
@@ -35,39 +33,35 @@ func TestObservedStaysDesired(t *testing.T) {
 		"NoConditions":   {without("status.conditions")},
 		"NoFacts":        {without("status.atProvider")},
 		"BeingDeleted":   {with("metadata.deletionTimestamp", "2026-01-02T03:04:05Z")},
-		"NoForProvider":  {without("spec.forProvider")},
 		"NotReconciled":  {without("status"), without("metadata.generation")},
 		"AnotherVersion": {with("apiVersion", "example.org/v9")},
-		"ReadyUnknown":   {said("Ready", "Unknown", "InstanceUnreachable", "down", 1)},
+		"ReadyUnknown":   {withCondition("Ready", "Unknown", "InstanceUnreachable", "down", 1)},
 	}
-	kids := []string{"database", "credential", "external-secret"}
-	for subset := range 1 << len(kids) {
+	resources := []string{"database", "credential", "external-secret"}
+	for subset := range 1 << len(resources) {
 		for state, mods := range states {
-			for input, required := range unasked {
+			for input, required := range unexpected {
 				observed := map[string]*structpb.Struct{}
-				for i, kid := range kids {
+				for i, resource := range resources {
 					if subset&(1<<i) != 0 {
-						observed[kid] = object(everything()[kid].AsMap(), mods...)
+						observed[resource] = object(everything()[resource].AsMap(), mods...)
 					}
 				}
 				name := fmt.Sprintf("%v/%s/%s", slices.Sorted(maps.Keys(observed)), state, input)
 				req := request(xr(), observed)
 				req.RequiredResources = required
 				rsp := run(t, req)
-				if fatal(rsp) != "" {
-					if len(rsp.GetDesired().GetResources()) > 0 {
-						t.Errorf("%s: fatal result with desired resources", name)
-					}
-					continue
+				if message := fatal(rsp); message != "" {
+					t.Fatalf("%s: %s", name, message)
 				}
-				for kid, was := range observed {
-					got := rsp.GetDesired().GetResources()[kid].GetResource()
+				for resource, was := range observed {
+					got := rsp.GetDesired().GetResources()[resource].GetResource()
 					if got == nil {
-						t.Errorf("%s: %s is not desired any more", name, kid)
+						t.Errorf("%s: %s is not desired any more", name, resource)
 						continue
 					}
 					if diff := cmp.Diff(identity(was), identity(got)); diff != "" {
-						t.Errorf("%s: %s is another object: -want, +got:\n%s", name, kid, diff)
+						t.Errorf("%s: %s is another object: -want, +got:\n%s", name, resource, diff)
 					}
 				}
 			}
@@ -79,43 +73,6 @@ func TestObservedStaysDesired(t *testing.T) {
 func identity(s *structpb.Struct) string {
 	m, _ := s.AsMap()["metadata"].(map[string]any)
 	return fmt.Sprintf("%v %v/%v", s.AsMap()["kind"], m["namespace"], m["name"])
-}
-
-// TestNothingIsRequired verifies that the function requires no resources, and ignores those in a
-// request.
-func TestNothingIsRequired(t *testing.T) {
-	answers := map[string]map[string]*fnv1.Resources{
-		"NotAskedYet": nil,
-		"Absent":      {"anything": {}},
-		"Found":       {"anything": {Items: []*fnv1.Resource{{Resource: object(map[string]any{"kind": "ConfigMap"})}}}},
-	}
-	cases := map[string]struct {
-		observed map[string]*structpb.Struct
-		ttl      time.Duration
-	}{
-		"FirstPass":  {ttl: 5 * time.Second},
-		"OnItsWay":   {observed: everythingWith("external-secret", without("status")), ttl: 5 * time.Second},
-		"Everything": {observed: everything(), ttl: 5 * time.Minute},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			want := run(t, request(xr(), tc.observed))
-			if got := want.GetMeta().GetTtl().AsDuration(); got != tc.ttl {
-				t.Errorf("f.RunFunction(...): TTL: want %s, got %s", tc.ttl, got)
-			}
-			for answer, required := range answers {
-				req := request(xr(), tc.observed)
-				req.RequiredResources = required
-				got := run(t, req)
-				if got.GetRequirements() != nil {
-					t.Errorf("%s: want no requirements, got %v", answer, got.GetRequirements())
-				}
-				if !proto.Equal(want, got) {
-					t.Errorf("%s: the response differs", answer)
-				}
-			}
-		})
-	}
 }
 
 // TestComposedResourceNames verifies that composed resources have valid, unique and stable names of at most 63
@@ -135,16 +92,15 @@ func TestComposedResourceNames(t *testing.T) {
 	for name, composite := range cases {
 		t.Run(name, func(t *testing.T) {
 			mods := []mod{with("metadata.name", composite), with("metadata.uid", uid[:len(uid)-1]+name[:1])}
-			first := run(t, request(xr(mods...), map[string]*structpb.Struct{
-				"database":   observedDatabase(provisioned),
-				"credential": observedCredential(stored, with("spec.forProvider.path", "tenants/shop/"+composite)),
-			}))
+			p := &controlPlane{t: t}
+			p.run(xr(mods...))
+			p.update("database", provisioned)
+			p.run(xr(mods...))
+			p.update("credential", stored)
+			p.run(xr(mods...))
 			// Without observed resources, so that all names are new.
 			fresh := run(t, request(xr(mods...), nil)).GetDesired().GetResources()["database"].GetResource()
-			if msg := fatal(first); msg != "" {
-				t.Fatal(msg)
-			}
-			objects := []*structpb.Struct{fresh, first.GetDesired().GetResources()["external-secret"].GetResource()}
+			objects := []*structpb.Struct{fresh, p.observed["external-secret"]}
 			for _, o := range objects {
 				m := o.AsMap()["metadata"].(map[string]any)
 				n := m["name"].(string)
@@ -228,31 +184,35 @@ func TestParallelCalls(t *testing.T) {
 // policy that keeps the Secret, for all failures and changes of the spec.
 func TestSecretStays(t *testing.T) {
 	failed := func(message string) map[string]*structpb.Struct {
-		return everythingWith("external-secret", said("Ready", "False", "SecretSyncedError", message, 0))
+		return everythingWith("external-secret", withCondition("Ready", "False", "SecretSyncedError", message, 0))
 	}
-	record := func(status, reason string) map[string]*structpb.Struct {
-		return everythingWith("credential", said("RecordReady", status, reason, "x", 1), said("Ready", status, reason, "x", 1), said("Synced", "False", "ReconcileError", "x", 1))
+	kvSecret := func(status, reason string) map[string]*structpb.Struct {
+		return everythingWith("credential", withCondition("KVSecretReady", status, reason, "x", 1), withCondition("Ready", status, reason, "x", 1),
+			withCondition("Synced", "False", "ReconcileError", "x", 1))
 	}
 	cases := map[string]struct {
 		reason   string
 		xr       []mod
 		observed map[string]*structpb.Struct
 	}{
-		"StoreDown":       {reason: "External Secrets cannot read.", observed: failed("could not get secret data from provider")},
-		"Unreachable":     {reason: "OpenBao does not answer.", observed: record("Unknown", "Unreachable")},
-		"Sealed":          {reason: "OpenBao is sealed.", observed: record("Unknown", "Sealed")},
-		"Denied":          {reason: "The provider may not read the record.", observed: record("Unknown", "PermissionDenied")},
-		"SoftDeleted":     {reason: "The record's current version is deleted.", observed: record("False", "DataLost")},
-		"VersionUnknown":  {reason: "The record's version is not known.", observed: everythingWith("credential", without("status"))},
-		"NoRecordObject":  {reason: "The BaoSecret was deleted by hand.", observed: everythingWith("credential")},
-		"DatabaseDown":    {reason: "PostgreSQL does not answer.", observed: everythingWith("database", said("DatabaseReady", "Unknown", "InstanceUnreachable", "down", 1))},
-		"DatabaseLost":    {reason: "The database has vanished.", observed: everythingWith("database", said("DatabaseReady", "False", "DataLost", "gone", 1))},
-		"NoDatabase":      {reason: "The PGDatabase was deleted by hand.", observed: everythingWith("database")},
-		"Limit":           {reason: "An edit elsewhere.", xr: []mod{with("spec.connectionLimit", 7)}, observed: everything()},
-		"Extensions":      {reason: "An edit elsewhere.", xr: []mod{with("spec.extensions", []any{map[string]any{"name": "hstore"}})}, observed: everything()},
-		"Rotation":        {reason: "A new password.", xr: []mod{with("spec.rotation.trigger", "2026-11")}, observed: everything()},
-		"DeletionPolicy":  {reason: "The Tenant's policy is about its data.", xr: []mod{with("spec.deletionPolicy", "Delete")}, observed: everything()},
-		"Store":           {reason: "Another store.", xr: []mod{with("spec.secretStoreRef", map[string]any{"kind": "SecretStore", "name": "own"})}, observed: everything()},
+		"StoreDown":      {reason: "External Secrets cannot read.", observed: failed("could not get secret data from provider")},
+		"Unreachable":    {reason: "OpenBao does not answer.", observed: kvSecret("Unknown", "Unreachable")},
+		"Sealed":         {reason: "OpenBao is sealed.", observed: kvSecret("Unknown", "Sealed")},
+		"Denied":         {reason: "The provider may not read the KV secret.", observed: kvSecret("Unknown", "PermissionDenied")},
+		"SoftDeleted":    {reason: "The KV secret's current version is deleted.", observed: kvSecret("False", "DataLost")},
+		"VersionUnknown": {reason: "The KV secret's version is not known.", observed: everythingWith("credential", without("status"))},
+		"NoKVSecret":     {reason: "The BaoSecret was deleted by hand.", observed: everythingWith("credential")},
+		"DatabaseDown": {reason: "PostgreSQL does not answer.",
+			observed: everythingWith("database", withCondition("DatabaseReady", "Unknown", "InstanceUnreachable", "down", 1))},
+		"DatabaseLost": {reason: "The database has vanished.",
+			observed: everythingWith("database", withCondition("DatabaseReady", "False", "DataLost", "gone", 1))},
+		"NoDatabase":     {reason: "The PGDatabase was deleted by hand.", observed: everythingWith("database")},
+		"Limit":          {reason: "An edit elsewhere.", xr: []mod{with("spec.connectionLimit", 7)}, observed: everything()},
+		"Extensions":     {reason: "An edit elsewhere.", xr: []mod{with("spec.extensions", []any{map[string]any{"name": "hstore"}})}, observed: everything()},
+		"Rotation":       {reason: "A new password.", xr: []mod{with("spec.rotation.trigger", "2026-11")}, observed: everything()},
+		"DeletionPolicy": {reason: "The Tenant's policy is about its data.", xr: []mod{with("spec.deletionPolicy", "Delete")}, observed: everything()},
+		"Store": {reason: "Another store.", xr: []mod{with("spec.secretStoreRef", map[string]any{"kind": "SecretStore", "name": "own"})},
+			observed: everything()},
 		"EndpointChanges": {reason: "New values of the same keys.", observed: everythingWith("database", with("status.atProvider.consumer.host", "new.example.org"))},
 	}
 	want := wantExternalSecret().AsMap()

@@ -22,9 +22,9 @@ func withLogins(names ...string) mod {
 
 // created is the status of a PGLogin whose role has the access, but whose Secret does not exist yet.
 func created(obj map[string]any) {
-	with("status.atProvider.credentialVersion", "openbao/bao/0/1")(obj)
+	loggedIn(1)(obj)
 	yes(1, "RoleReady", "Synced")(obj)
-	said("LoginVerified", "False", "SecretNotReady", "Secret does not exist", 1)(obj)
+	withCondition("LoginVerified", "False", "SecretNotReady", "Secret does not exist", 1)(obj)
 }
 
 // delivered is the status of a login's ExternalSecret.
@@ -37,7 +37,7 @@ func delivered(secret string) mod {
 
 // TestLogins creates two logins, fails one of them, and removes both.
 func TestLogins(t *testing.T) {
-	p := &plane{t: t, observed: everything()}
+	p := &controlPlane{t: t, observed: everything()}
 	tenant := xr(withLogins("reporting", "read-only"))
 	is := func(step, logins string, xrReady fnv1.Ready, names ...string) {
 		t.Helper()
@@ -81,17 +81,19 @@ func TestLogins(t *testing.T) {
 	if diff := cmp.Diff(want, p.rsp.GetDesired().GetResources()["login-reporting"].GetResource(), protocmp.Transform()); diff != "" {
 		t.Errorf("PGLogin: -want, +got:\n%s", diff)
 	}
-	record := p.observed["credential-reporting"].AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)
-	if record["path"] != "tenants/shop/orders/reporting" || record["data"].([]any)[4].(map[string]any)["value"] != "shop_orders_reporting" {
-		t.Errorf("want the record of the login, got %v", record)
+	kvSecret := p.observed["credential-reporting"].AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)
+	if kvSecret["path"] != "tenants/shop/orders/reporting" || kvSecret["data"].([]any)[4].(map[string]any)["value"] != "shop_orders_reporting" {
+		t.Errorf("want the KV secret of the login, got %v", kvSecret)
 	}
 
 	for _, n := range []string{"reporting", "read-only"} {
-		p.says("credential-"+n, stored)
+		p.update("credential-"+n, stored)
 	}
-	p.says("login-reporting", created)
-	p.says("login-read-only", said("RoleReady", "False", "Conflict", "the role exists", 1), said("Ready", "False", "Conflict", "the role exists", 1), yes(1, "Synced"))
-	composed := []string{"credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-reporting", "login-read-only", "login-reporting"}
+	p.update("login-reporting", created)
+	p.update("login-read-only", withCondition("RoleReady", "False", "Conflict", "the role exists", 1),
+		withCondition("Ready", "False", "Conflict", "the role exists", 1), yes(1, "Synced"))
+	composed := []string{"credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-reporting", "login-read-only",
+		"login-reporting"}
 	is("one fails", "FALSE Conflict", no, composed...)
 	if got, want := p.message("LoginsReady"), `Login "read-only": the role exists`; got != want || p.condition("Available") != "FALSE Conflict" {
 		t.Errorf("want message %q, got %q", want, got)
@@ -100,20 +102,21 @@ func TestLogins(t *testing.T) {
 		t.Errorf("want the phase of a working database, got %s", phase)
 	}
 
-	p.says("external-secret-reporting", delivered("orders-db-reporting"))
-	p.says("login-reporting", yes(1, "LoginVerified", "Ready"))
-	p.says("login-read-only", created)
+	p.update("external-secret-reporting", delivered("orders-db-reporting"))
+	p.update("login-reporting", yes(1, "LoginVerified", "Ready"))
+	p.update("login-read-only", created)
 	composed = append([]string{"credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-read-only"}, composed[4:]...)
 	is("delivered", "FALSE Waiting", no, composed...)
-	p.says("external-secret-read-only", delivered("orders-db-read-only"))
-	p.says("login-read-only", yes(1, "LoginVerified", "Ready"))
+	p.update("external-secret-read-only", delivered("orders-db-read-only"))
+	p.update("login-read-only", yes(1, "LoginVerified", "Ready"))
 	is("all work", "TRUE Available", ok, composed...)
 
 	// The first call marks the resources, so that the provider deletes what they stand for. The second
 	// call leaves them out.
-	conditions := said("LoginsReady", "True", "Available", "", 1)
+	conditions := withCondition("LoginsReady", "True", "Available", "", 1)
 	tenant = xr(withLogins("reporting"), conditions)
-	is("one removed", "TRUE Available", ok, "credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-reporting", "login-read-only", "login-reporting")
+	is("one removed", "TRUE Available", ok, "credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-reporting",
+		"login-read-only", "login-reporting")
 	for _, name := range []string{"login-read-only", "credential-read-only"} {
 		o := p.observed[name].AsMap()
 		annotations, _ := o["metadata"].(map[string]any)["annotations"].(map[string]any)
@@ -145,7 +148,7 @@ func TestLoginSecrets(t *testing.T) {
 		"the owner's": {[]any{login("a", "orders-db"), login("b", "y")}, []string{"login-b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &plane{t: t, observed: everything()}
+			p := &controlPlane{t: t, observed: everything()}
 			p.run(xr(with("spec.logins", tc.logins)))
 			var got []string
 			for _, n := range p.names() {
@@ -163,21 +166,21 @@ func TestLoginSecrets(t *testing.T) {
 	}
 }
 
-// TestLoginPolicy verifies that the policy of the access method Kubernetes allows to read the records
-// of logins, and that they are delivered after that.
+// TestLoginPolicy verifies that the policy of the access method Kubernetes allows to read the KV
+// secrets of logins, and that they are delivered after that.
 func TestLoginPolicy(t *testing.T) {
 	p := ownAccess(t)
 	policy := func() string {
 		return p.observed["policy"].AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)["policy"].(string)
 	}
-	const records = `path "kv/data/tenants/shop/orders/*"`
-	if strings.Contains(policy(), records) {
+	const kvSecrets = `path "kv/data/tenants/shop/orders/*"`
+	if strings.Contains(policy(), kvSecrets) {
 		t.Errorf("a Tenant without logins has a policy for them: %s", policy())
 	}
-	p.says("external-secret", projected)
+	p.update("external-secret", projected)
 	p.run(xr(withLogins("reporting")))
-	if !strings.Contains(policy(), records) {
-		t.Errorf("want %s in the policy, got %s", records, policy())
+	if !strings.Contains(policy(), kvSecrets) {
+		t.Errorf("want %s in the policy, got %s", kvSecrets, policy())
 	}
 }
 

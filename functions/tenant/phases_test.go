@@ -94,7 +94,8 @@ func (w *world) observed() map[string]*structpb.Struct {
 		if seen := w.seen[name]; seen > 0 {
 			mods = append(mods, map[string]func(int) []mod{
 				"database": w.databaseStatus, "credential": w.credentialStatus, "external-secret": w.secretStatus,
-				"policy": w.accessStatus, "auth-role": w.accessStatus, "service-account": func(int) []mod { return nil }, "secret-store": w.storeStatus, "namespace-store": w.storeStatus,
+				"policy": w.accessStatus, "auth-role": w.accessStatus, "service-account": func(int) []mod { return nil }, "secret-store": w.storeStatus,
+				"namespace-store": w.storeStatus,
 			}[name](seen)...)
 		}
 		s, err := structpb.NewStruct(obj)
@@ -112,7 +113,7 @@ func (w *world) databaseStatus(gen int) []mod {
 		mods = append(mods, consumer)
 	}
 	if w.role {
-		mods = append(mods, with("status.atProvider.credentialVersion", "1"))
+		mods = append(mods, loggedIn(1))
 	}
 	if w.db {
 		mods = append(mods, with("status.atProvider.databaseOID", 16384))
@@ -127,11 +128,11 @@ func (w *world) databaseStatus(gen int) []mod {
 	for _, ct := range slices.Sorted(maps.Keys(facts)) {
 		switch {
 		case w.serverDown:
-			mods = append(mods, said(ct, "Unknown", "InstanceUnreachable", "down", gen))
+			mods = append(mods, withCondition(ct, "Unknown", "InstanceUnreachable", "down", gen))
 		case facts[ct]:
 			mods = append(mods, yes(gen, ct))
 		default:
-			mods = append(mods, said(ct, "False", "Pending", "not yet", gen))
+			mods = append(mods, withCondition(ct, "False", "Pending", "not yet", gen))
 		}
 	}
 	return mods
@@ -143,16 +144,16 @@ func (w *world) credentialStatus(gen int) []mod {
 		mods = append(mods, with("status.atProvider.version", 1))
 	}
 	mods = append(mods, withAccess("Namespace"))
-	for _, ct := range []string{"RecordReady", "Ready", "Synced"} {
+	for _, ct := range []string{"KVSecretReady", "Ready", "Synced"} {
 		switch {
 		case w.denied:
-			mods = append(mods, said(ct, "False", "PermissionDenied", "denied", gen))
+			mods = append(mods, withCondition(ct, "False", "PermissionDenied", "denied", gen))
 		case w.baoDown:
-			mods = append(mods, said(ct, "Unknown", "Unreachable", "down", gen))
+			mods = append(mods, withCondition(ct, "Unknown", "Unreachable", "down", gen))
 		case w.written:
 			mods = append(mods, yes(gen, ct))
 		default:
-			mods = append(mods, said(ct, "False", "Creating", "", gen))
+			mods = append(mods, withCondition(ct, "False", "Creating", "", gen))
 		}
 	}
 	return mods
@@ -161,18 +162,18 @@ func (w *world) credentialStatus(gen int) []mod {
 func (w *world) accessStatus(gen int) []mod {
 	switch {
 	case w.denied:
-		return []mod{said("Ready", "Unknown", "PermissionDenied", "denied", gen), said("Synced", "False", "ReconcileError", "denied", gen)}
+		return []mod{withCondition("Ready", "Unknown", "PermissionDenied", "denied", gen), withCondition("Synced", "False", "ReconcileError", "denied", gen)}
 	case w.baoDown:
-		return []mod{said("Ready", "Unknown", "Unreachable", "down", gen), said("Synced", "False", "ReconcileError", "down", gen)}
+		return []mod{withCondition("Ready", "Unknown", "Unreachable", "down", gen), withCondition("Synced", "False", "ReconcileError", "down", gen)}
 	}
 	return []mod{yes(gen, "Ready", "Synced")}
 }
 
 func (w *world) storeStatus(int) []mod {
 	if w.baoDown || w.storeDown {
-		return []mod{said("Ready", "False", "ValidationFailed", "unable to validate store", 0)}
+		return []mod{withCondition("Ready", "False", "ValidationFailed", "unable to validate store", 0)}
 	}
-	return []mod{said("Ready", "True", "Valid", "store validated", 0)}
+	return []mod{withCondition("Ready", "True", "Valid", "store validated", 0)}
 }
 
 func (w *world) secretStatus(gen int) []mod {
@@ -181,7 +182,7 @@ func (w *world) secretStatus(gen int) []mod {
 		mods = append(mods, projected, with("status.syncedResourceVersion", fmt.Sprintf("%d-0123", gen)))
 	}
 	if w.storeDown {
-		mods = append(mods, said("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0))
+		mods = append(mods, withCondition("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0))
 	}
 	return mods
 }
@@ -277,8 +278,9 @@ func answered(rsp *fnv1.RunFunctionResponse, mods ...mod) mod {
 	return func(obj map[string]any) {
 		obj["status"] = rsp.GetDesired().GetComposite().GetResource().AsMap()["status"]
 		for _, c := range rsp.GetConditions() {
-			s := map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False", fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown"}
-			said(c.GetType(), s[c.GetStatus()], c.GetReason(), c.GetMessage(), 1)(obj)
+			s := map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False",
+				fnv1.Status_STATUS_CONDITION_UNKNOWN: "Unknown"}
+			withCondition(c.GetType(), s[c.GetStatus()], c.GetReason(), c.GetMessage(), 1)(obj)
 		}
 		for _, m := range mods {
 			m(obj)

@@ -74,13 +74,13 @@ func TestMatches(t *testing.T) {
 func policyOf(t *testing.T, namespace, name, mount, path string) map[string]string {
 	t.Helper()
 	tenant := xr(kubernetes, with("metadata.namespace", namespace), with("metadata.name", name))
-	p := &plane{t: t, observed: map[string]*structpb.Struct{}}
+	p := &controlPlane{t: t, observed: map[string]*structpb.Struct{}}
 	p.run(tenant)
-	p.says("database", consumer, yes(1, "PreflightPassed"))
+	p.update("database", consumer, yes(1, "PreflightPassed"))
 	p.run(tenant)
-	p.says("credential", stored, withAccess("Kubernetes"), with("status.atProvider.mount", mount))
+	p.update("credential", stored, withAccess("Kubernetes"), with("status.atProvider.mount", mount))
 	if path != "" {
-		p.says("credential", with("spec.forProvider.path", path), with("status.atProvider.path", path))
+		p.update("credential", with("spec.forProvider.path", path), with("status.atProvider.path", path))
 		p.run(tenant)
 	}
 	p.run(tenant)
@@ -115,8 +115,8 @@ func allowed(rules map[string]string, path string) []string {
 	return slices.Compact(out)
 }
 
-// TestPolicyCoversOneTenant verifies that each policy allows only the record of its own Tenant, for
-// Tenants with similar names.
+// TestPolicyCoversOneTenant verifies that each policy allows only the KV secret of its own Tenant,
+// for Tenants with similar names.
 func TestPolicyCoversOneTenant(t *testing.T) {
 	labels := []string{"a", "b", "a-b", "aa", "tenants", "data", "metadata", "kv"}
 	subdomains := append([]string{"a.b", "a.a", "a-b.a", "b.a", "orders", "orders2", "orders.v2", "orders-v2", "order"}, labels...)
@@ -143,7 +143,8 @@ func TestPolicyCoversOneTenant(t *testing.T) {
 					}
 				}
 			}
-			for _, path := range []string{mount + "/metadata/tenants", mount + "/metadata/tenants/" + reader[0], mount + "/metadata/", mount + "/config", "sys/policies/acl/x", "auth/token/create"} {
+			for _, path := range []string{mount + "/metadata/tenants", mount + "/metadata/tenants/" + reader[0], mount + "/metadata/", mount + "/config",
+				"sys/policies/acl/x", "auth/token/create"} {
 				if got := allowed(rules, path); got != nil {
 					t.Errorf("policy of %v: %s: want no capabilities, got %v", reader, path, got)
 				}
@@ -153,7 +154,7 @@ func TestPolicyCoversOneTenant(t *testing.T) {
 }
 
 // FuzzPolicyIsExact verifies that no user can widen a policy by writing the BaoSecret. Whatever mount
-// and path it has, the policy allows the Tenant's own path on that mount, and no record of another
+// and path it has, the policy allows the Tenant's own path on that mount, and no KV secret of another
 // namespace.
 func FuzzPolicyIsExact(f *testing.F) {
 	for _, text := range []string{
@@ -163,7 +164,7 @@ func FuzzPolicyIsExact(f *testing.F) {
 		f.Add("kv", text, "orders")
 		f.Add(text, "tenants/shop/orders", "orders")
 	}
-	// Mounts that contain the path of a record in another namespace.
+	// Mounts that contain the path of a KV secret in another namespace.
 	for _, api := range []string{"data", "metadata"} {
 		f.Add("kv/"+api+"/contracts/billing/a", "tenants/shop/orders", "a/data/tenants/shop/orders")
 		f.Add("kv/"+api+"/contracts/billing/a", "tenants/shop/orders", "a/metadata/tenants/shop/orders")
@@ -181,10 +182,10 @@ func FuzzPolicyIsExact(f *testing.F) {
 		if got := slices.Sorted(maps.Keys(rules)); !slices.Equal(got, own) {
 			t.Fatalf("rules are for %q, want %q", got, own)
 		}
-		for _, record := range []string{"tenants/billing/" + other, "contracts/billing/" + other} {
+		for _, kvSecret := range []string{"tenants/billing/" + other, "contracts/billing/" + other} {
 			for _, api := range []string{"data", "metadata"} {
-				if allowed(rules, "kv/"+api+"/"+record) != nil {
-					t.Errorf("with mount %q, the policy allows the record %q", mount, record)
+				if allowed(rules, "kv/"+api+"/"+kvSecret) != nil {
+					t.Errorf("with mount %q, the policy allows the KV secret %q", mount, kvSecret)
 				}
 			}
 		}

@@ -20,43 +20,46 @@ func TestSecretProjectedReasons(t *testing.T) {
 		want     string
 	}{
 		"CannotRead": {
-			reason:   "External Secrets has one message for all causes.",
-			observed: everythingWith("external-secret", without("status"), said("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0)),
-			want:     `SyncFailed ClusterSecretStore "openbao" cannot read the record "tenants/shop/orders" now. ` + storeAdvice,
+			reason: "External Secrets has one message for all causes.",
+			observed: everythingWith("external-secret", without("status"),
+				withCondition("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0)),
+			want: `SyncFailed ClusterSecretStore "openbao" cannot read the KV secret "tenants/shop/orders" now. ` + storeAdvice,
 		},
 		"ReasonUnsaid": {
 			reason:   "The reason is not needed.",
-			observed: everythingWith("external-secret", said("Ready", "False", "", "could not get secret data from provider", 0)),
-			want:     `SyncFailed ClusterSecretStore "openbao" cannot read the record "tenants/shop/orders" now. ` + storeAdvice,
+			observed: everythingWith("external-secret", withCondition("Ready", "False", "", "could not get secret data from provider", 0)),
+			want:     `SyncFailed ClusterSecretStore "openbao" cannot read the KV secret "tenants/shop/orders" now. ` + storeAdvice,
 		},
 		"BothDown": {
-			reason: "The state of the record does not matter.",
+			reason: "The state of the KV secret does not matter.",
 			observed: map[string]*structpb.Struct{
 				"database":        everything()["database"],
-				"credential":      object(everything()["credential"].AsMap(), said("Ready", "False", "Unreachable", "down", 1)),
-				"external-secret": observedExternalSecret(said("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0)),
+				"credential":      object(everything()["credential"].AsMap(), withCondition("Ready", "False", "Unreachable", "down", 1)),
+				"external-secret": observedExternalSecret(withCondition("Ready", "False", "SecretSyncedError", "could not get secret data from provider", 0)),
 			},
-			want: `SyncFailed ClusterSecretStore "openbao" cannot read the record "tenants/shop/orders" now. ` + storeAdvice,
+			want: `SyncFailed ClusterSecretStore "openbao" cannot read the KV secret "tenants/shop/orders" now. ` + storeAdvice,
 		},
 		"Empty": {
-			reason:   "External Secrets reports success for an empty record.",
-			observed: everythingWith("external-secret", said("Ready", "True", "SecretSynced", "secret retained due to DeletionPolicy=Retain", 0)),
-			want:     `SyncFailed ClusterSecretStore "openbao": the record "tenants/shop/orders" is empty. ` + storeAdvice,
+			reason:   "External Secrets reports success for an empty KV secret.",
+			observed: everythingWith("external-secret", withCondition("Ready", "True", "SecretSynced", "secret retained due to DeletionPolicy=Retain", 0)),
+			want:     `SyncFailed ClusterSecretStore "openbao": the KV secret "tenants/shop/orders" is empty. ` + storeAdvice,
 		},
 		"CannotWrite": {
 			reason:   "An unknown message is copied.",
-			observed: everythingWith("external-secret", said("Ready", "False", "SecretSyncedError", "could not update secret", 0)),
-			want:     `SyncFailed ExternalSecret "` + secretName + `": could not update secret. External Secrets retries. The cause is in the events of the ExternalSecret.`,
+			observed: everythingWith("external-secret", withCondition("Ready", "False", "SecretSyncedError", "could not update secret", 0)),
+			want: `SyncFailed ExternalSecret "` + secretName +
+				`": could not update secret. External Secrets retries. The cause is in the events of the ExternalSecret.`,
 		},
 		"Immutable": {
 			reason:   "The message has the next step.",
-			observed: everythingWith("external-secret", said("Ready", "False", "SecretSyncedError", "could not update secret, target is immutable", 0)),
+			observed: everythingWith("external-secret", withCondition("Ready", "False", "SecretSyncedError", "could not update secret, target is immutable", 0)),
 			want:     `SecretImmutable Secret "orders-db" is immutable: delete it, so that External Secrets can create it again.`,
 		},
 		"Owned": {
-			reason:   "The Secret belongs to another object.",
-			observed: everythingWith("external-secret", without("status"), said("Ready", "False", "SecretSyncedError", "failed to take ownership of target secret", 0)),
-			want:     `Conflict Secret "orders-db" belongs to another owner: create the Tenant again with another secretName.`,
+			reason: "The Secret belongs to another object.",
+			observed: everythingWith("external-secret", without("status"),
+				withCondition("Ready", "False", "SecretSyncedError", "failed to take ownership of target secret", 0)),
+			want: `Conflict Secret "orders-db" belongs to another owner: create the Tenant again with another secretName.`,
 		},
 	}
 	for name, tc := range cases {
@@ -74,7 +77,7 @@ func TestSecretProjectedReasons(t *testing.T) {
 // TestDatabaseWithoutCredential verifies the message for an existing database whose credential
 // cannot be read.
 func TestDatabaseWithoutCredential(t *testing.T) {
-	reads := said("RoleReady", "False", "CredentialNotReady", "BaoSecret is sealed.", 1)
+	reads := withCondition("RoleReady", "False", "CredentialNotReady", "BaoSecret is sealed.", 1)
 	for name, tc := range map[string]struct {
 		database *structpb.Struct
 		want     string

@@ -6,14 +6,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
 	"google.golang.org/protobuf/types/known/structpb"
+
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 )
 
 // TestManifests verifies the composed resources for special cases of the spec and of observed
 // objects.
 func TestManifests(t *testing.T) {
-	older := []mod{named("old_db"), with("spec.forProvider.owner.name", "old_owner"),
-		with("spec.forProvider.loginCheck.secretRef.name", "old-secret"), with("metadata.name", "old-name")}
-
 	cases := map[string]struct {
 		reason   string
 		xr       *structpb.Struct
@@ -46,20 +45,19 @@ func TestManifests(t *testing.T) {
 			resource: "database",
 			want:     wantDatabase(with("spec.forProvider.owner.connectionLimit", 0)),
 		},
-		"ObservedNamesStay": {
-			reason:   "An existing name has priority over the default.",
-			observed: map[string]*structpb.Struct{"database": observedDatabase(older...)},
+		"ObjectNamesStay": {
+			reason: "After a restore, the Tenant has another UID than the one in the names of its composed resources.",
+			observed: map[string]*structpb.Struct{
+				"database": observedDatabase(with("metadata.name", "a")), "credential": observedCredential(with("metadata.name", "b")),
+			},
 			resource: "database",
-			want:     wantDatabase(older...),
+			want:     wantDatabase(with("metadata.name", "a"), with("spec.forProvider.owner.passwordFrom.baoSecretRef.name", "b")),
 		},
-		"RecordRemembersNames": {
-			reason: "Without the PGDatabase, the names come from the BaoSecret.",
-			observed: map[string]*structpb.Struct{"credential": observedCredential(with("metadata.name", "old-credential"), with("spec.forProvider.data", []any{
-				map[string]any{"key": "dbname", "value": "old_db"}, map[string]any{"key": "username", "value": "old_owner"},
-			}))},
+		"ExternalNamesFollowTheTenant": {
+			reason:   "Other users may be able to change composed resources.",
+			observed: everythingWith("database", named("other"), with("spec.forProvider.loginCheck.secretRef.name", "other")),
 			resource: "database",
-			want: wantDatabase(named("old_db"), with("spec.forProvider.owner.name", "old_owner"),
-				with("spec.forProvider.owner.passwordFrom.baoSecretRef.name", "old-credential")),
+			want:     wantDatabase(),
 		},
 		"PathFollowsTheTenant": {
 			reason: "The path never comes from composed resources.",
@@ -114,27 +112,21 @@ func TestManifests(t *testing.T) {
 			reason: "A new version changes the spec when its password has logged in.",
 			observed: func() map[string]*structpb.Struct {
 				all := everythingWith("credential", with("status.atProvider.version", 2))
-				all["database"] = object(all["database"].AsMap(), with("status.atProvider.credentialVersion", "openbao/0b5c/2"))
+				all["database"] = object(all["database"].AsMap(), loggedIn(2))
 				return all
 			}(),
 			resource: "external-secret",
 			want:     wantExternalSecret(pinned("2")),
 		},
-		"MadeAnew": {
-			reason:   "A recreated record with the same version number changes the annotation.",
-			observed: everythingWith("credential", with("status.atProvider.createdTime", "2026-11-30T10:00:00Z")),
+		"Recreated": {
+			reason: "A recreated KV secret with the same version number changes the annotation.",
+			observed: map[string]*structpb.Struct{
+				"database":        observedDatabase(provisioned, with("status.atProvider.credentialVersion.kv.createdTime", "2026-11-30T10:00:00Z")),
+				"credential":      observedCredential(stored, with("status.atProvider.createdTime", "2026-11-30T10:00:00Z")),
+				"external-secret": observedExternalSecret(projected),
+			},
 			resource: "external-secret",
 			want:     wantExternalSecret(recreated),
-		},
-		"DeliveredBefore": {
-			reason: "An ExternalSecret of an older version does not get the annotation for the same record.",
-			observed: func() map[string]*structpb.Struct {
-				all := everythingWith("credential", with("status.atProvider.createdTime", "2025-11-30T10:00:00Z"))
-				all["external-secret"] = object(all["external-secret"].AsMap(), projected)
-				return all
-			}(),
-			resource: "external-secret",
-			want:     wantExternalSecret(),
 		},
 		"SecretTemplate": {
 			reason: "Placeholders become templates of External Secrets, and the Secret keeps its standard keys.",
@@ -148,7 +140,7 @@ func TestManifests(t *testing.T) {
 				"data": map[string]any{"DATABASE_URL": "{{ .uri }}&connect_timeout=5", "HOST": `{{ .host | urlquery | replace "+" "%20" }} { {`},
 			})),
 		},
-		"MadeAnewIsKept": {
+		"AnnotationIsKept": {
 			reason: "The annotation stays if the BaoSecret has no status.",
 			observed: func() map[string]*structpb.Struct {
 				all := everythingWith("credential", without("status"))
@@ -163,12 +155,6 @@ func TestManifests(t *testing.T) {
 			observed: everythingWith("credential", without("status")),
 			resource: "external-secret",
 			want:     wantExternalSecret(),
-		},
-		"SecretNameIsRememberedByItsWriter": {
-			reason:   "Without the PGDatabase, the name of the Secret comes from the ExternalSecret.",
-			observed: map[string]*structpb.Struct{"external-secret": observedExternalSecret(with("spec.target.name", "old-secret"))},
-			resource: "database",
-			want:     wantDatabase(with("spec.forProvider.loginCheck.secretRef.name", "old-secret")),
 		},
 	}
 	for name, tc := range cases {
@@ -186,34 +172,39 @@ func TestManifests(t *testing.T) {
 	}
 }
 
-func TestStatusFields(t *testing.T) {
-	cases := map[string]struct {
-		reason   string
-		observed map[string]*structpb.Struct
-		want     map[string]any
-	}{
-		"EndpointFromTheRecord": {
-			reason:   "The connection settings stay in the status while the PGDatabase is created again.",
-			observed: everythingWith("database"),
-			want:     map[string]any{"host": "db.example.org", "hostaddr": "192.0.2.7", "port": 5432.0, "deletionPolicy": "Retain"},
-		},
-		"PolicyNotArrived": {
-			reason:   "Delete applies only if both the PGDatabase and the BaoSecret have reported it.",
-			observed: everythingWith("credential", with("status.atProvider.deletionPolicy", "Delete")),
-			want:     map[string]any{"host": "db.example.org", "hostaddr": "192.0.2.7", "port": 5432.0, "deletionPolicy": "Retain"},
-		},
+// TestStatusKeepsEndpoint verifies that the connection settings stay in the status while the
+// PGDatabase is created again.
+func TestStatusKeepsEndpoint(t *testing.T) {
+	got := desiredStatus(run(t, request(xr(), everythingWith("database"))))
+	if diff := cmp.Diff([]any{"db.example.org", "192.0.2.7", 5432.0}, []any{got["host"], got["hostaddr"], got["port"]}); diff != "" {
+		t.Errorf("host, hostaddr and port: -want, +got:\n%s", diff)
 	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			rsp := run(t, request(xr(), tc.observed))
-			status := rsp.GetDesired().GetComposite().GetResource().AsMap()["status"].(map[string]any)
-			got := map[string]any{}
-			for k := range tc.want {
-				got[k] = status[k]
-			}
-			if diff := cmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("\n%s\nf.RunFunction(...): -want, +got:\n%s", tc.reason, diff)
-			}
-		})
+}
+
+func desiredStatus(rsp *fnv1.RunFunctionResponse) map[string]any {
+	return rsp.GetDesired().GetComposite().GetResource().GetFields()["status"].GetStructValue().AsMap()
+}
+
+// TestStatusDeletionPolicy verifies that the status says Retain only if a deletion keeps all data.
+func TestStatusDeletionPolicy(t *testing.T) {
+	requested := with("spec.deletionPolicy", "Delete")
+	applied := []mod{with("spec.forProvider.deletionPolicy", "Delete"), with("status.atProvider.deletionPolicy", "Delete")}
+	for name, tc := range map[string]struct {
+		xr       *structpb.Struct
+		observed map[string]*structpb.Struct
+		want     string
+	}{
+		"Retain":               {xr(), everything(), "Retain"},
+		"BeingApplied":         {xr(requested), everything(), "Delete"},
+		"DatabaseFirst":        {xr(requested), everythingWith("database", applied...), "Delete"},
+		"DatabaseNotReverted":  {xr(), everythingWith("database", applied...), "Delete"},
+		"BaoSecretNotReverted": {xr(), everythingWith("credential", applied...), "Delete"},
+		"ConditionsChange": {
+			xr(requested, with("status.deletionPolicy", "Retain"), withCondition("Available", "True", "Available", "", 0)), everything(), "Delete",
+		},
+	} {
+		if got := desiredStatus(run(t, request(tc.xr, tc.observed)))["deletionPolicy"]; got != tc.want {
+			t.Errorf("%s: got %v, want %s", name, got, tc.want)
+		}
 	}
 }

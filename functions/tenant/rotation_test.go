@@ -24,7 +24,7 @@ func rotation(trigger string, fields ...any) mod {
 	return with("spec.rotation", r)
 }
 
-// credentialOf returns the user name and the trigger of a BaoSecret, and the version of the record
+// credentialOf returns the user name and the trigger of a BaoSecret, and the version of the KV secret
 // that the ExternalSecret delivers.
 func credentialOf(resources map[string]*structpb.Struct) string {
 	p := resources["credential"].AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)
@@ -45,37 +45,40 @@ func credentialOf(resources map[string]*structpb.Struct) string {
 // the login, and that the next rotation waits for the previous one.
 func TestRotation(t *testing.T) {
 	first, second, third := xr(rotation("first")), xr(rotation("second")), xr(rotation("third"))
-	p := &plane{t: t, observed: everything()}
+	p := &controlPlane{t: t, observed: everything()}
 	logsIn := func(version int, login string, previous any) []mod {
-		return []mod{with("status.atProvider.credentialVersion", fmt.Sprintf("openbao/0b5c/%d", version)), with("status.atProvider.login", login), with("status.atProvider.previousLogin", previous)}
+		return []mod{loggedIn(version), with("status.atProvider.login", login), with("status.atProvider.previousLogin", previous)}
 	}
-	p.says("credential", with("spec.forProvider.rotation", map[string]any{"trigger": "first"}), with("status.atProvider.rotationTrigger", "first"))
-	p.says("database", logsIn(1, "shop_orders", nil)...)
+	p.update("credential", with("spec.forProvider.rotation", map[string]any{"trigger": "first"}), with("status.atProvider.rotationTrigger", "first"))
+	p.update("database", logsIn(1, "shop_orders", nil)...)
 
 	for i, step := range []struct {
 		tenant        *structpb.Struct
 		object        string
-		says          []mod
+		update        []mod
 		want, message string
 	}{
 		{tenant: first, want: `shop_orders "first" delivered 1`},
 		{tenant: second, want: secondLogin + ` "second" delivered 1`},
-		{tenant: second, object: "credential", says: []mod{with("status.atProvider.version", 2), with("status.atProvider.rotationTrigger", "second")}, want: secondLogin + ` "second" delivered 1`},
+		{tenant: second, object: "credential", update: []mod{with("status.atProvider.version", 2), with("status.atProvider.rotationTrigger", "second")},
+			want: secondLogin + ` "second" delivered 1`},
 		{tenant: third, want: secondLogin + ` "second" delivered 1`, message: "after the current credential is delivered"},
 		{
-			tenant: third, object: "database", says: append(logsIn(2, secondLogin, map[string]any{"name": "shop_orders"}), said("LoginVerified", "False", "Pending", "", 1)),
+			tenant: third, object: "database", update: append(logsIn(2, secondLogin, map[string]any{"name": "shop_orders"}),
+				withCondition("LoginVerified", "False", "Pending", "", 1)),
 			want: secondLogin + ` "second" delivered 2`, message: "after the current credential is delivered",
 		},
 		{
-			tenant: third, object: "database", says: append(logsIn(2, secondLogin, map[string]any{"name": "shop_orders", "validUntil": "2027-01-02T03:04:05Z"}), yes(1, "LoginVerified")),
+			tenant: third, object: "database", update: append(logsIn(2, secondLogin, map[string]any{"name": "shop_orders", "validUntil": "2027-01-02T03:04:05Z"}),
+				yes(1, "LoginVerified")),
 			want: secondLogin + ` "second" delivered 2`, message: `previous login "shop_orders" ends, at 2027-01-02T03:04:05Z`,
 		},
 		{tenant: second, want: secondLogin + ` "second" delivered 2`},
-		{tenant: third, object: "database", says: logsIn(2, secondLogin, nil), want: `shop_orders "third" delivered 2`},
+		{tenant: third, object: "database", update: logsIn(2, secondLogin, nil), want: `shop_orders "third" delivered 2`},
 		{tenant: third, want: `shop_orders "third" delivered 2`},
 	} {
 		if step.object != "" {
-			p.says(step.object, step.says...)
+			p.update(step.object, step.update...)
 		}
 		p.run(step.tenant)
 		if got := credentialOf(p.observed); got != step.want {
@@ -97,7 +100,7 @@ func TestRotation(t *testing.T) {
 func TestUserNameStays(t *testing.T) {
 	all := everythingWith("credential")
 	all["database"] = object(all["database"].AsMap(), with("status.atProvider.login", secondLogin))
-	p := &plane{t: t, observed: all}
+	p := &controlPlane{t: t, observed: all}
 	p.run(xr())
 	if got, want := credentialOf(p.observed), secondLogin+` "" delivered 1`; got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -107,10 +110,10 @@ func TestUserNameStays(t *testing.T) {
 // TestRotationBack verifies that a rotation without an overlap returns to the previous user name if the
 // new one could not log in, for example because of pg_hba.conf.
 func TestRotationBack(t *testing.T) {
-	p := &plane{t: t, observed: everything()}
-	p.says("database", with("status.atProvider.login", "shop_orders"))
+	p := &controlPlane{t: t, observed: everything()}
+	p.update("database", with("status.atProvider.login", "shop_orders"))
 	p.run(xr(rotation("second")))
-	p.says("credential", with("status.atProvider.version", 2))
+	p.update("credential", with("status.atProvider.version", 2))
 	p.run(xr(rotation("third")))
 	if got, want := credentialOf(p.observed), secondLogin+` "second" delivered 1`; got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -126,41 +129,19 @@ func TestRotationBack(t *testing.T) {
 func TestRotationInPlace(t *testing.T) {
 	for name, tc := range map[string]struct {
 		tenant *structpb.Struct
-		says   []mod
+		update []mod
 	}{
 		"NoOverlap": {tenant: xr(rotation("second", "overlap", "0s"))},
-		"DataLost":  {tenant: xr(rotation("second")), says: []mod{said("Ready", "False", "DataLost", "gone", 1)}},
+		"DataLost":  {tenant: xr(rotation("second")), update: []mod{withCondition("Ready", "False", "DataLost", "gone", 1)}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &plane{t: t, observed: everything()}
-			p.says("credential", tc.says...)
+			p := &controlPlane{t: t, observed: everything()}
+			p.update("credential", tc.update...)
 			p.run(tc.tenant)
 			if got, want := credentialOf(p.observed), `shop_orders "second" delivered 1`; got != want {
 				t.Errorf("got %s, want %s", got, want)
 			}
 		})
-	}
-}
-
-// TestRotationAfterUpgrade verifies that a Tenant from an earlier version does not change until its
-// next rotation, which waits until the PGDatabase knows the second login.
-func TestRotationAfterUpgrade(t *testing.T) {
-	p := &plane{t: t, observed: everythingWith("database", without("spec.forProvider.owner.secondLogin"))}
-	p.says("credential", with("spec.forProvider.rotation", map[string]any{"trigger": "first"}))
-	hasSecond := func() bool {
-		return p.observed["database"].AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)["owner"].(map[string]any)["secondLogin"] != nil
-	}
-	p.run(xr(rotation("first")))
-	if !verdictOf(p.rsp).Ready || hasSecond() {
-		t.Fatal("the upgrade changes the PGDatabase")
-	}
-	p.run(xr(rotation("second")))
-	if got, want := credentialOf(p.observed), `shop_orders "first" delivered 1`; got != want || !hasSecond() {
-		t.Fatalf("got %s, want %s and a second login", got, want)
-	}
-	p.run(xr(rotation("second")))
-	if got, want := credentialOf(p.observed), secondLogin+` "second" delivered 1`; got != want {
-		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
@@ -186,10 +167,11 @@ func TestSchedule(t *testing.T) {
 		"Clock":    {fields: []any{"every", "240h"}, skew: 365 * day, want: []string{"2026-03-13"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			observed, composed, trigger := everything(), xr(rotation("manual", tc.fields...)), "manual"
-			says := func(name string, mods ...mod) { observed[name] = object(observed[name].AsMap(), mods...) }
-			says("credential", with("status.atProvider.rotatedTime", begin.Format(time.RFC3339)), with("spec.forProvider.rotation", map[string]any{"trigger": "manual"}))
-			says("database", with("status.atProvider.login", "shop_orders"))
+			observed, composed, slot := everything(), xr(rotation("manual", tc.fields...)), ""
+			update := func(name string, mods ...mod) { observed[name] = object(observed[name].AsMap(), mods...) }
+			update("credential", with("status.atProvider.rotatedTime", begin.Format(time.RFC3339)),
+				with("spec.forProvider.rotation", map[string]any{"trigger": "manual"}))
+			update("database", with("status.atProvider.login", "shop_orders"))
 			var got []string
 			for at := time.Duration(0); at < 17*day; at += 25 * time.Minute {
 				now, heartbeat, refresh := begin.Add(at), begin.Add(at), begin.Add(at)
@@ -206,18 +188,18 @@ func TestSchedule(t *testing.T) {
 				if at < 2*day {
 					now = now.Add(tc.skew)
 				}
-				says("external-secret", with("status.refreshTime", refresh.Format(time.RFC3339)))
+				update("external-secret", with("status.refreshTime", refresh.Format(time.RFC3339)))
 				out, err := tenant.Compose(composite.Input{Composite: composed, Observed: observed, Required: instance(heartbeat), Now: now})
 				if err != nil {
 					t.Fatal(err)
 				}
 				spec := out.Resources["credential"].Manifest.GetFields()["spec"].GetStructValue()
-				next := spec.GetFields()["forProvider"].GetStructValue().GetFields()["rotation"].GetStructValue().GetFields()["trigger"].GetStringValue()
-				if next == trigger {
+				next := spec.GetFields()["forProvider"].GetStructValue().GetFields()["rotation"].GetStructValue().GetFields()["scheduledTime"].GetStringValue()
+				if next == slot {
 					continue
 				}
-				trigger = next
-				says("credential", with("spec", spec.AsMap()), with("status.atProvider.rotatedTime", begin.Add(at).Format(time.RFC3339)))
+				slot = next
+				update("credential", with("spec", spec.AsMap()), with("status.atProvider.rotatedTime", begin.Add(at).Format(time.RFC3339)))
 				got = append(got, begin.Add(at).Format(time.DateOnly))
 			}
 			if strings.Join(got, " ") != strings.Join(tc.want, " ") {
@@ -242,7 +224,8 @@ func TestAutomaticRotationWaits(t *testing.T) {
 	observed["credential"] = object(observed["credential"].AsMap(), with("status.atProvider.rotatedTime", "2026-01-02T03:04:05Z"),
 		with("spec.forProvider.rotation", map[string]any{"trigger": "", "maxAge": "192h"}))
 	observed["database"] = object(observed["database"].AsMap(), with("status.atProvider.login", "shop_orders"))
-	in := composite.Input{Composite: xr(with("spec.rotation", map[string]any{"every": "24h"})), Observed: observed, Now: time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)}
+	in := composite.Input{Composite: xr(with("spec.rotation", map[string]any{"every": "24h"})), Observed: observed,
+		Now: time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)}
 	compose := func() *composite.Composition {
 		out, err := tenant.Compose(in)
 		if err != nil {

@@ -17,8 +17,8 @@ func TestStatusAfterConditions(t *testing.T) {
 		condition mod
 		held      bool
 	}{
-		"OfBefore": {said("DatabaseReady", "False", "Waiting", "", 0), true},
-		"There":    {said("DatabaseReady", "True", "Available", "", 0), false},
+		"OfBefore": {withCondition("DatabaseReady", "False", "Waiting", "", 0), true},
+		"There":    {withCondition("DatabaseReady", "True", "Available", "", 0), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mods := []mod{with("status", before()), tc.condition}
@@ -42,10 +42,10 @@ func TestStatusAfterConditions(t *testing.T) {
 // spec of a composed resource. This saves an update of the Tenant.
 func TestSpecUpdateKeepsConditions(t *testing.T) {
 	rotated := xr(with("spec.rotation", map[string]any{"trigger": "2"}))
-	p := &plane{t: t, observed: everything()}
+	p := &controlPlane{t: t, observed: everything()}
 	p.run(rotated)
 	before := p.rsp.GetConditions()
-	p.says("credential", with("metadata.generation", 2))
+	p.update("credential", with("metadata.generation", 2))
 	p.run(rotated)
 	if diff := cmp.Diff(before, p.rsp.GetConditions(), protocmp.Transform()); diff != "" {
 		t.Errorf("-before, +after:\n%s", diff)

@@ -29,7 +29,7 @@ spec:
       name: EXTERNAL-NAME
       type: string
     - jsonPath: .status.atProvider.version
-      name: RECORD-VERSION
+      name: KV-VERSION
       type: integer
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason
       name: REASON
@@ -199,11 +199,17 @@ spec:
                           MaxAge is the age at which the generated values are overdue for a rotation. The provider only
                           reports this, in the metric terdut_rotation_overdue.
                         type: string
+                      scheduledTime:
+                        description: |-
+                          ScheduledTime identifies an automatic rotation. A new value has the same effect as a new
+                          trigger: the provider does not wait for this time.
+                        format: date-time
+                        type: string
                       trigger:
                         description: |-
                           Trigger is any string. When you change it, the provider generates all generated values again,
                           in one new version of the secret.
-                        maxLength: 160
+                        maxLength: 128
                         pattern: ^[A-Za-z0-9._:-]*$
                         type: string
                     required:
@@ -350,7 +356,7 @@ spec:
                     - server
                     type: object
                   createdTime:
-                    description: CreatedTime of the current version.
+                    description: CreatedTime is when this version was written.
                     format: date-time
                     type: string
                   deletionPolicy:
@@ -398,6 +404,11 @@ spec:
                       again.
                     format: date-time
                     type: string
+                  rotationScheduledTime:
+                    description: RotationScheduledTime is the value of rotation.scheduledTime
+                      for the current values.
+                    format: date-time
+                    type: string
                   rotationTrigger:
                     description: RotationTrigger is the value of rotation.trigger
                       for which the current values were generated.
@@ -407,7 +418,7 @@ spec:
                       a credential.
                     type: string
                   version:
-                    description: Version is the number of the current version.
+                    description: Version is the number of the version of the KV secret.
                     format: int64
                     type: integer
                 type: object

@@ -286,7 +286,27 @@ spec:
                   credentialVersion:
                     description: CredentialVersion is the version of the last password
                       that logged in.
-                    type: string
+                    properties:
+                      id:
+                        description: ID is an opaque value that changes with the password.
+                        type: string
+                      kv:
+                        description: KV is the version of the KV secret, if the password
+                          comes from a BaoSecret.
+                        properties:
+                          createdTime:
+                            description: CreatedTime is when this version was written.
+                            format: date-time
+                            type: string
+                          version:
+                            description: Version is the number of the version of the
+                              KV secret.
+                            format: int64
+                            type: integer
+                        type: object
+                    required:
+                    - id
+                    type: object
                   loginVerifiedSecret:
                     description: |-
                       LoginVerifiedSecret is the version of the Secret of loginCheck that last logged in successfully:

@@ -1,4 +1,4 @@
-# Capabilities for the ExternalSecrets of a namespace: they can read the records of the Tenants and SecretContracts of
+# Capabilities for the ExternalSecrets of a namespace: they can read the KV secrets of the Tenants and SecretContracts of
 # this namespace. All namespaces share this policy, because OpenBao inserts the namespace of the ServiceAccount
 # that logs in. The KV engine is mounted at kv.
 #

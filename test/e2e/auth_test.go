@@ -55,7 +55,7 @@ func TestAuthToken(t *testing.T) {
 	if err := p.Plane.OpenBao.Root().Auth().Token().RevokeTreeWithContext(t.Context(), first); err != nil {
 		t.Fatal("cannot revoke the token")
 	}
-	message := becomes(t, s, openbaov1alpha1.TypeRecordReady, corev1.ConditionUnknown, openbaov1alpha1.ReasonPermissionDenied)
+	message := becomes(t, s, openbaov1alpha1.TypeKVSecretReady, corev1.ConditionUnknown, openbaov1alpha1.ReasonPermissionDenied)
 	if strings.Contains(message, first) {
 		t.Error("the message contains the token")
 	}

@@ -91,7 +91,7 @@ func TestUnmanagedResources(t *testing.T) {
 					t.Fatalf("cannot write metadata: %v", err)
 				}
 			},
-			message: func(ns, _ string) []string { return []string{"record", "kv/tenants/" + ns + "/orders", "adoptions"} },
+			message: func(ns, _ string) []string { return []string{"KV secret", "kv/tenants/" + ns + "/orders", "adoptions"} },
 		},
 		"Secret": {
 			prepare: func(t *testing.T, ns, _ string) {

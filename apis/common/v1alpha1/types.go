@@ -76,6 +76,22 @@ type RecordedOwner struct {
 	OtherCluster bool `json:"otherCluster,omitempty"`
 }
 
+// A KVVersion identifies a version of a KV secret in OpenBao. The number alone does not, because it
+// starts at 1 again in a recreated secret.
+type KVVersion struct {
+	// Version is the number of the version of the KV secret.
+	// +optional
+	Version int64 `json:"version,omitempty"`
+	// CreatedTime is when this version was written.
+	// +optional
+	CreatedTime *metav1.Time `json:"createdTime,omitempty"`
+}
+
+// Equal reports whether both are the same version.
+func (v KVVersion) Equal(o KVVersion) bool {
+	return v.Version == o.Version && v.CreatedTime.Equal(o.CreatedTime)
+}
+
 // AdoptionFromUnregistered is the value of From for an external resource without a recorded owner.
 const AdoptionFromUnregistered = "Unregistered"
 

@@ -1,7 +1,6 @@
 package v1alpha1
 
 import (
-	"fmt"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,18 +62,18 @@ type DataItem struct {
 type Rotation struct {
 	// Trigger is any string. When you change it, the provider generates all generated values again,
 	// in one new version of the secret.
-	// +kubebuilder:validation:MaxLength=160
+	// +kubebuilder:validation:MaxLength=128
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._:-]*$`
 	Trigger string `json:"trigger"`
+	// ScheduledTime identifies an automatic rotation. A new value has the same effect as a new
+	// trigger: the provider does not wait for this time.
+	// +optional
+	ScheduledTime *metav1.Time `json:"scheduledTime,omitempty"`
 	// MaxAge is the age at which the generated values are overdue for a rotation. The provider only
 	// reports this, in the metric terdut_rotation_overdue.
 	// +optional
 	MaxAge *metav1.Duration `json:"maxAge,omitempty"`
 }
-
-// ScheduledRotation separates the trigger of a Tenant and a time in the trigger of an automatic
-// rotation.
-const ScheduledRotation = ":scheduled-"
 
 // BaoSecretParameters are the desired state of a secret in OpenBao.
 //
@@ -134,18 +133,18 @@ type AccessObservation struct {
 
 // BaoSecretObservation is the observed state of a secret in OpenBao.
 type BaoSecretObservation struct {
-	// Version is the number of the current version.
-	// +optional
-	Version int64 `json:"version,omitempty"`
-	// CreatedTime of the current version.
-	// +optional
-	CreatedTime *metav1.Time `json:"createdTime,omitempty"`
+	// KVVersion is the current version.
+	commonv1alpha1.KVVersion `json:",inline"`
+
 	// RotatedTime is when the values were last generated again.
 	// +optional
 	RotatedTime *metav1.Time `json:"rotatedTime,omitempty"`
 	// RotationTrigger is the value of rotation.trigger for which the current values were generated.
 	// +optional
 	RotationTrigger string `json:"rotationTrigger,omitempty"`
+	// RotationScheduledTime is the value of rotation.scheduledTime for the current values.
+	// +optional
+	RotationScheduledTime *metav1.Time `json:"rotationScheduledTime,omitempty"`
 	// Mount is the path of the secrets engine.
 	// +optional
 	Mount string `json:"mount,omitempty"`
@@ -168,17 +167,6 @@ type BaoSecretObservation struct {
 	// Access says how External Secrets can read the secret.
 	// +optional
 	Access *AccessObservation `json:"access,omitempty"`
-}
-
-// RecordVersion returns <seconds since 1970>/<version>. The time is when the current version was
-// written, or 0 if it is unknown. It is needed because version numbers start at 1 again in a
-// recreated secret.
-func (o BaoSecretObservation) RecordVersion() string {
-	written := int64(0)
-	if t := o.CreatedTime; !t.IsZero() {
-		written = t.Unix()
-	}
-	return fmt.Sprintf("%d/%d", written, o.Version)
 }
 
 // GeneratedTime returns when the current values were generated.
@@ -211,7 +199,7 @@ type BaoSecretStatus struct {
 // +kubebuilder:printcolumn:name="READY",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].status"
 // +kubebuilder:printcolumn:name="SYNCED",type="string",JSONPath=".status.conditions[?(@.type=='Synced')].status"
 // +kubebuilder:printcolumn:name="EXTERNAL-NAME",type="string",JSONPath=".metadata.annotations.crossplane\\.io/external-name"
-// +kubebuilder:printcolumn:name="RECORD-VERSION",type="integer",JSONPath=".status.atProvider.version"
+// +kubebuilder:printcolumn:name="KV-VERSION",type="integer",JSONPath=".status.atProvider.version"
 // +kubebuilder:printcolumn:name="REASON",type="string",JSONPath=".status.conditions[?(@.type=='Ready')].reason",priority=1
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 // +kubebuilder:resource:scope=Namespaced,categories={crossplane,managed,terdut}

@@ -226,6 +226,15 @@ type ConsumerObservation struct {
 	CABundle string `json:"caBundle,omitempty"`
 }
 
+// A CredentialVersion identifies a password without revealing anything about it.
+type CredentialVersion struct {
+	// ID is an opaque value that changes with the password.
+	ID string `json:"id"`
+	// KV is the version of the KV secret, if the password comes from a BaoSecret.
+	// +optional
+	KV commonv1alpha1.KVVersion `json:"kv,omitzero"`
+}
+
 // A PreviousLogin is the login role of the previous credential.
 type PreviousLogin struct {
 	// Name of the role.
@@ -273,7 +282,7 @@ type PGDatabaseObservation struct {
 	Extensions []ExtensionObservation `json:"extensions,omitempty"`
 	// CredentialVersion is the version of the password that last logged in successfully.
 	// +optional
-	CredentialVersion string `json:"credentialVersion,omitempty"`
+	CredentialVersion CredentialVersion `json:"credentialVersion,omitzero"`
 	// Login is the role that last logged in successfully with the password.
 	// +optional
 	Login string `json:"login,omitempty"`

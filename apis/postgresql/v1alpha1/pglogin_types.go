@@ -76,7 +76,7 @@ type PGLoginParameters struct {
 type PGLoginObservation struct {
 	// CredentialVersion is the version of the last password that logged in.
 	// +optional
-	CredentialVersion string `json:"credentialVersion,omitempty"`
+	CredentialVersion CredentialVersion `json:"credentialVersion,omitzero"`
 	// LoginVerifiedTime is when a login with the current credentials in the Secret of loginCheck
 	// first succeeded.
 	// +optional

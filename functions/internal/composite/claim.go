@@ -96,7 +96,8 @@ func claimRefOf(xr *structpb.Struct) (reference, error) {
 	ref := obj.Spec.ClaimRef
 	switch {
 	case ref == nil:
-		return reference{}, errors.New("spec.claimRef: required for a cluster-scoped composite resource, because composed resources are in the namespace of the claim")
+		return reference{}, errors.New("spec.claimRef: required for a cluster-scoped composite resource, " +
+			"because composed resources are in the namespace of the claim")
 	case ref.APIVersion == "" || ref.Kind == "" || ref.Namespace == "" || ref.Name == "":
 		return reference{}, errors.New("spec.claimRef: must have apiVersion, kind, namespace and name")
 	case ref.groupKind().Group != groupKindOf(xr).Group:
@@ -134,7 +135,8 @@ func subjectOfClaim(xr *structpb.Struct, m Meta, required map[string][]*structpb
 		// Anyone who can create a composite resource can refer to any claim.
 		return Subject{}, fmt.Errorf("claim: spec.resourceRef does not refer to this composite resource, %q", m.Name)
 	}
-	s := Subject{UID: c.UID, Labels: c.Labels, Composite: m.UID, newest: c.Generation, claim: conditionsOf(items[0]), claimPaused: c.Annotations[annotationPaused] == "true"}
+	s := Subject{UID: c.UID, Labels: c.Labels, Composite: m.UID, newest: c.Generation, claim: statusOf(items[0]).ConditionedStatus,
+		claimPaused: c.Annotations[annotationPaused] == "true"}
 	s.Namespace, s.Name = c.Namespace, c.Name
 	if s.ClaimDiffers = !proto.Equal(OwnSpec(xr), OwnSpec(items[0])); !s.ClaimDiffers {
 		s.Generation = c.Generation

@@ -80,8 +80,9 @@ func TestRequireClaim(t *testing.T) {
 			reason: "Crossplane has not fetched the claim yet.", req: claimtest.Request(namespaced),
 			mod: func(r *fnv1.RunFunctionRequest) { r.RequiredResources = nil }, want: want{asked: true},
 		},
-		"Known":  {reason: "Crossplane has fetched the claim.", req: claimtest.Request(namespaced), want: want{known: true, asked: true}},
-		"Absent": {reason: "The claim does not exist.", req: claimtest.Request(namespaced), mod: func(r *fnv1.RunFunctionRequest) { r.RequiredResources["claim"] = nil }, want: want{known: true, asked: true}},
+		"Known": {reason: "Crossplane has fetched the claim.", req: claimtest.Request(namespaced), want: want{known: true, asked: true}},
+		"Absent": {reason: "The claim does not exist.", req: claimtest.Request(namespaced),
+			mod: func(r *fnv1.RunFunctionRequest) { r.RequiredResources["claim"] = nil }, want: want{known: true, asked: true}},
 		"NoClaim": {
 			reason: "There is no namespace for composed resources.", req: claimtest.Request(namespaced), mod: composites(unset("spec", "claimRef")),
 			want: want{err: "spec.claimRef: required for a cluster-scoped composite resource, because composed resources are in the namespace of the claim"},
@@ -114,7 +115,8 @@ func TestRequireClaim(t *testing.T) {
 			}
 			if s := rsp.GetRequirements().GetResources()["claim"]; s != nil {
 				got.asked = true
-				if diff := cmp.Diff([]string{"terdut.ryuvia.com/v1alpha1", "Tenant", "shop", "orders"}, []string{s.GetApiVersion(), s.GetKind(), s.GetNamespace(), s.GetMatchName()}); diff != "" {
+				if diff := cmp.Diff([]string{"terdut.ryuvia.com/v1alpha1", "Tenant", "shop", "orders"},
+					[]string{s.GetApiVersion(), s.GetKind(), s.GetNamespace(), s.GetMatchName()}); diff != "" {
 					t.Errorf("%s\nrequirement: -want, +got:\n%s", tc.reason, diff)
 				}
 			}
@@ -148,8 +150,9 @@ func TestSubjectOfClaim(t *testing.T) {
 			want:   want{name: orders, uid: "claim-uid", xr: claimtest.UID, generation: 7, earlier: 9},
 		},
 		"Newer": {
-			reason: "The claim has changed, but the composite resource has not.", claim: []func(map[string]any){set("spec", "database", "other"), set("metadata", "generation", 12)},
-			want: want{name: orders, uid: "claim-uid", xr: claimtest.UID, earlier: 9},
+			reason: "The claim has changed, but the composite resource has not.",
+			claim:  []func(map[string]any){set("spec", "database", "other"), set("metadata", "generation", 12)},
+			want:   want{name: orders, uid: "claim-uid", xr: claimtest.UID, earlier: 9},
 		},
 		"Edited": {
 			reason: "A user has changed the composite resource.", xr: []func(map[string]any){set("spec", "database", "other")},
@@ -157,23 +160,28 @@ func TestSubjectOfClaim(t *testing.T) {
 		},
 		"CrossplaneFields": {
 			reason: "Fields of Crossplane do not count.",
-			xr:     []func(map[string]any){set("spec", "resourceRefs", []any{map[string]any{"name": "x"}}), set("spec", "compositionRevisionRef", map[string]any{"name": "r-1"})},
-			claim:  []func(map[string]any){set("spec", "compositeDeletePolicy", "Background"), set("spec", "writeConnectionSecretToRef", map[string]any{"name": "x"})},
-			want:   want{name: orders, uid: "claim-uid", xr: claimtest.UID, generation: 7, earlier: 9},
+			xr: []func(map[string]any){set("spec", "resourceRefs", []any{map[string]any{"name": "x"}}),
+				set("spec", "compositionRevisionRef", map[string]any{"name": "r-1"})},
+			claim: []func(map[string]any){set("spec", "compositeDeletePolicy", "Background"), set("spec", "writeConnectionSecretToRef", map[string]any{"name": "x"})},
+			want:  want{name: orders, uid: "claim-uid", xr: claimtest.UID, generation: 7, earlier: 9},
 		},
-		"Gone":  {reason: "The claim does not exist.", noClaim: true, want: want{err: `spec.claimRef: Tenant "orders" does not exist in namespace "shop"`}},
-		"Other": {reason: "The claim is another object.", claim: []func(map[string]any){set("metadata", "namespace", "bank")}, want: want{err: "claim: does not match spec.claimRef"}},
+		"Gone": {reason: "The claim does not exist.", noClaim: true, want: want{err: `spec.claimRef: Tenant "orders" does not exist in namespace "shop"`}},
+		"Other": {reason: "The claim is another object.", claim: []func(map[string]any){set("metadata", "namespace", "bank")},
+			want: want{err: "claim: does not match spec.claimRef"}},
 		"Unbound": {
-			reason: "The claim refers to another composite resource.", claim: []func(map[string]any){set("spec", "resourceRef", bound("terdut.ryuvia.com/v1alpha1", "XTenant", "orders-other"))},
-			want: want{err: `claim: spec.resourceRef does not refer to this composite resource, "orders-x7k2p"`},
+			reason: "The claim refers to another composite resource.",
+			claim:  []func(map[string]any){set("spec", "resourceRef", bound("terdut.ryuvia.com/v1alpha1", "XTenant", "orders-other"))},
+			want:   want{err: `claim: spec.resourceRef does not refer to this composite resource, "orders-x7k2p"`},
 		},
 		"OtherKind": {
-			reason: "The claim refers to another kind.", claim: []func(map[string]any){set("spec", "resourceRef", bound("terdut.ryuvia.com/v1alpha1", "XThing", "orders-x7k2p"))},
-			want: want{err: `claim: spec.resourceRef does not refer to this composite resource, "orders-x7k2p"`},
+			reason: "The claim refers to another kind.",
+			claim:  []func(map[string]any){set("spec", "resourceRef", bound("terdut.ryuvia.com/v1alpha1", "XThing", "orders-x7k2p"))},
+			want:   want{err: `claim: spec.resourceRef does not refer to this composite resource, "orders-x7k2p"`},
 		},
 		"OtherGroup": {
-			reason: "The claim refers to another API group.", claim: []func(map[string]any){set("spec", "resourceRef", bound("example.org/v1alpha1", "XTenant", "orders-x7k2p"))},
-			want: want{err: `claim: spec.resourceRef does not refer to this composite resource, "orders-x7k2p"`},
+			reason: "The claim refers to another API group.",
+			claim:  []func(map[string]any){set("spec", "resourceRef", bound("example.org/v1alpha1", "XTenant", "orders-x7k2p"))},
+			want:   want{err: `claim: spec.resourceRef does not refer to this composite resource, "orders-x7k2p"`},
 		},
 		"OtherVersion": {
 			reason: "The version can differ.", claim: []func(map[string]any){set("spec", "resourceRef", bound("terdut.ryuvia.com/v1beta1", "XTenant", "orders-x7k2p"))},
@@ -215,7 +223,8 @@ func TestObserveNamespace(t *testing.T) {
 		t.Fatal(err)
 	}
 	for namespace, want := range map[string]string{
-		"shop": "", "bank": `observed resource "database": metadata.namespace: must be "shop"`, "": `observed resource "database": metadata.namespace: must be "shop"`,
+		"shop": "", "bank": `observed resource "database": metadata.namespace: must be "shop"`,
+		"": `observed resource "database": metadata.namespace: must be "shop"`,
 	} {
 		database := object(t, map[string]any{"kind": "PGDatabase", "metadata": map[string]any{"name": "orders", "namespace": namespace}})
 		o, err := composite.Observe[struct{}, struct{}](s, map[string]*structpb.Struct{"database": database}, "database", "PGDatabase")
@@ -246,10 +255,13 @@ func TestObservedGeneration(t *testing.T) {
 			reason: "The claim still has Ready for the previous generation.",
 			claim:  []func(map[string]any){set("status", "conditions", ready)}, previous: 6, want: 6,
 		},
-		"ClaimReadyAgain":   {reason: "The claim is ready again.", claim: []func(map[string]any){set("status", "conditions", ready)}, previous: 6, ready: true, want: 7},
+		"ClaimReadyAgain": {reason: "The claim is ready again.", claim: []func(map[string]any){set("status", "conditions", ready)}, previous: 6, ready: true,
+			want: 7},
 		"ClaimReadyAtFirst": {reason: "There is no previous generation.", claim: []func(map[string]any){set("status", "conditions", ready)}, want: 7},
-		"Newer":             {reason: "The composite resource still has the previous spec.", claim: []func(map[string]any){set("spec", "database", "other"), set("metadata", "generation", 8)}, previous: 7, ready: true, want: 7},
-		"Unknown":           {reason: "There is no previous generation, and the specs differ.", claim: []func(map[string]any){set("spec", "database", "other")}, ready: true},
+		"Newer": {reason: "The composite resource still has the previous spec.",
+			claim: []func(map[string]any){set("spec", "database", "other"), set("metadata", "generation", 8)}, previous: 7, ready: true, want: 7},
+		"Unknown": {reason: "There is no previous generation, and the specs differ.", claim: []func(map[string]any){set("spec", "database", "other")},
+			ready: true},
 		"Recreated": {
 			reason: "The previous generation is that of a deleted claim with the same name.",
 			claim:  []func(map[string]any){set("spec", "database", "other"), set("metadata", "generation", 3)}, previous: 7, ready: true,
@@ -278,7 +290,8 @@ func TestSettlePausedClaim(t *testing.T) {
 	for paused, want := range map[string]bool{"true": true, "false": false} {
 		xr, claim := claimtest.Convert(tenant(t))
 		xr = object(t, xr.AsMap(), set("status", "conditions", condition("True")))
-		claim = object(t, claim.AsMap(), set("status", "conditions", condition("False")), set("metadata", "annotations", map[string]any{"crossplane.io/paused": paused}))
+		claim = object(t, claim.AsMap(), set("status", "conditions", condition("False")),
+			set("metadata", "annotations", map[string]any{"crossplane.io/paused": paused}))
 		s, err := composite.SubjectOf(xr, map[string][]*structpb.Struct{"claim": {claim}})
 		if err != nil {
 			t.Fatal(err)

@@ -28,9 +28,12 @@ func Available(conditionType string) Condition {
 // the step starts: each new message is an update of the composite resource, and Crossplane
 // throttles composite resources that change too often.
 func Waiting(conditionType, format string, args ...any) Condition {
-	return Condition{
-		Type: conditionType, Status: corev1.ConditionFalse, Reason: v1alpha1.ReasonWaiting, Message: fmt.Sprintf(format, args...),
-	}
+	return False(conditionType, v1alpha1.ReasonWaiting, format, args...)
+}
+
+// False returns a condition with the status False.
+func False(conditionType, reason, format string, args ...any) Condition {
+	return Condition{Type: conditionType, Status: corev1.ConditionFalse, Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
 // First returns the first condition of a managed resource that is not True, or Available.
@@ -50,10 +53,7 @@ func First(conditionType, name string, a Conditions, types ...xpv2.ConditionType
 			continue
 		case c.Type == xpv2.TypeSynced:
 			// The message of Synced can change with each error.
-			return Condition{
-				Type: conditionType, Status: corev1.ConditionFalse, Reason: string(xpv2.ReasonReconcileError),
-				Message: fmt.Sprintf("%s is not Synced. See its conditions.", name),
-			}
+			return False(conditionType, string(xpv2.ReasonReconcileError), "%s is not Synced. See its conditions.", name)
 		case c.Reason == "":
 			return Waiting(conditionType, "%s is not %s yet.", name, ct)
 		}

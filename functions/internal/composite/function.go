@@ -97,6 +97,7 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 	if err != nil {
 		return err
 	}
-	f.Log.Debug("Composed resources", "kind", in.Composite.GetFields()["kind"].GetStringValue(), "namespace", m.Namespace, "name", m.Name, "resources", len(c.Resources), "ready", c.Ready)
+	f.Log.Debug("Composed resources", "kind", in.Composite.GetFields()["kind"].GetStringValue(), "namespace", m.Namespace, "name", m.Name, "resources",
+		len(c.Resources), "ready", c.Ready)
 	return nil
 }

@@ -2,12 +2,10 @@ package composite
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/types/known/structpb"
-
 	corev1 "k8s.io/api/core/v1"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -46,41 +44,6 @@ func Observe[Spec, Status any](s Subject, observed map[string]*structpb.Struct, 
 		return nil, fmt.Errorf("observed resource %q: %w", name, err)
 	}
 	return o, nil
-}
-
-// Manifest returns the manifest of a composed resource. The spec is any value that encodes to a
-// JSON object. It must have only the fields that the function owns.
-func Manifest(s Subject, apiVersion, kind, name string, annotations map[string]any, spec any) (*structpb.Struct, error) {
-	text, err := json.Marshal(spec)
-	if err != nil {
-		return nil, fmt.Errorf("cannot render %s %q: %w", kind, name, err)
-	}
-	fields := map[string]any{}
-	if err := json.Unmarshal(text, &fields); err != nil {
-		return nil, fmt.Errorf("cannot render %s %q: %w", kind, name, err)
-	}
-	metadata := map[string]any{"namespace": s.Namespace, "name": name}
-	if len(annotations) > 0 {
-		metadata["annotations"] = annotations
-	}
-	m, err := structpb.NewStruct(map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": metadata, "spec": fields})
-	if err != nil {
-		return nil, fmt.Errorf("cannot render %s %q: %w", kind, name, err)
-	}
-	return m, nil
-}
-
-// UpToDate reports whether an observed object has the desired fields and is not being deleted. Same
-// compares the fields that the function owns.
-func UpToDate[Spec, Status any](observed *Object[Spec, Status], desired *structpb.Struct, same func(desired, observed *Object[Spec, Status]) bool) (bool, error) {
-	if observed == nil || desired == nil || observed.Metadata.DeletionTimestamp != "" {
-		return false, nil
-	}
-	want := &Object[Spec, Status]{}
-	if err := Decode(desired, want); err != nil {
-		return false, fmt.Errorf("cannot compare %s %q: %w", observed.Kind, observed.Metadata.Name, err)
-	}
-	return same(want, observed), nil
 }
 
 // Conditions are the conditions of a managed resource. They are current if the provider has set

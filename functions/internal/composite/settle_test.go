@@ -16,7 +16,8 @@ func TestSettle(t *testing.T) {
 	}
 	before := map[string]any{"phase": "Planned", "observedGeneration": 1.0}
 	now := map[string]any{"phase": "Ready", "observedGeneration": 2.0}
-	desired := []Condition{{Type: "DatabaseReady", Status: corev1.ConditionTrue, Reason: "Available"}, {Type: "ServerReady", Status: corev1.ConditionFalse, Reason: "Waiting", Message: "A"}}
+	desired := []Condition{{Type: "DatabaseReady", Status: corev1.ConditionTrue, Reason: "Available"},
+		{Type: "ServerReady", Status: corev1.ConditionFalse, Reason: "Waiting", Message: "A"}}
 	ready, waits := said("DatabaseReady", "True", "Available", ""), said("ServerReady", "False", "Waiting", "A")
 	cases := map[string]struct {
 		reason string
@@ -24,15 +25,17 @@ func TestSettle(t *testing.T) {
 		claim  []xpv2.Condition
 		want   map[string]any
 	}{
-		"New":         {reason: "It has no conditions yet.", want: now},
-		"There":       {reason: "It has all conditions, and one of Crossplane.", is: []any{ready, waits, said("Synced", "False", "ReconcileError", "B")}, want: now},
-		"OneIsNew":    {reason: "A new condition does not delay the status.", is: []any{ready}, want: now},
-		"Status":      {reason: "The status differs.", is: []any{said("DatabaseReady", "False", "Available", ""), waits}, want: before},
-		"Reason":      {reason: "The reason differs.", is: []any{ready, said("ServerReady", "False", "Conflict", "A")}, want: before},
-		"Message":     {reason: "The message differs.", is: []any{ready, said("ServerReady", "False", "Waiting", "B")}, want: before},
-		"ClaimHasNot": {reason: "The claim has an old condition.", is: []any{ready, waits}, claim: []xpv2.Condition{{Type: "DatabaseReady", Status: corev1.ConditionFalse, Reason: "Available"}}, want: before},
-		"ClaimHas":    {reason: "The claim has the new condition.", is: []any{ready, waits}, claim: []xpv2.Condition{{Type: "DatabaseReady", Status: corev1.ConditionTrue, Reason: "Available"}}, want: now},
-		"Malformed":   {reason: "An invalid status is replaced.", is: []any{"x"}, want: now},
+		"New":      {reason: "It has no conditions yet.", want: now},
+		"There":    {reason: "It has all conditions, and one of Crossplane.", is: []any{ready, waits, said("Synced", "False", "ReconcileError", "B")}, want: now},
+		"OneIsNew": {reason: "A new condition does not delay the status.", is: []any{ready}, want: now},
+		"Status":   {reason: "The status differs.", is: []any{said("DatabaseReady", "False", "Available", ""), waits}, want: before},
+		"Reason":   {reason: "The reason differs.", is: []any{ready, said("ServerReady", "False", "Conflict", "A")}, want: before},
+		"Message":  {reason: "The message differs.", is: []any{ready, said("ServerReady", "False", "Waiting", "B")}, want: before},
+		"ClaimHasNot": {reason: "The claim has an old condition.", is: []any{ready, waits},
+			claim: []xpv2.Condition{{Type: "DatabaseReady", Status: corev1.ConditionFalse, Reason: "Available"}}, want: before},
+		"ClaimHas": {reason: "The claim has the new condition.", is: []any{ready, waits},
+			claim: []xpv2.Condition{{Type: "DatabaseReady", Status: corev1.ConditionTrue, Reason: "Available"}}, want: now},
+		"Malformed": {reason: "An invalid status is replaced.", is: []any{"x"}, want: now},
 	}
 	for _, subject := range []struct {
 		reason string
@@ -42,13 +45,15 @@ func TestSettle(t *testing.T) {
 		{reason: "The claim has a newer generation.", Subject: Subject{ClaimDiffers: true, newest: 2}, want: 1.0},
 		{reason: "The composite resource does not have the spec of the newest generation.", Subject: Subject{ClaimDiffers: true, newest: 1}},
 	} {
-		xr, err := structpb.NewStruct(map[string]any{"status": map[string]any{"observedGeneration": 1, "conditions": []any{said("DatabaseReady", "False", "Available", "")}}})
+		xr, err := structpb.NewStruct(map[string]any{"status": map[string]any{"observedGeneration": 1,
+			"conditions": []any{said("DatabaseReady", "False", "Available", "")}}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		c := &Composition{Conditions: desired, Status: map[string]any{"observedGeneration": 2.0}}
 		if c.Settle(xr, subject.Subject); c.Settled || c.Status["observedGeneration"] != subject.want {
-			t.Errorf("\n%s\nwith a claim: want generation %v and not settled, got %v, settled: %t", subject.reason, subject.want, c.Status["observedGeneration"], c.Settled)
+			t.Errorf("\n%s\nwith a claim: want generation %v and not settled, got %v, settled: %t", subject.reason, subject.want, c.Status["observedGeneration"],
+				c.Settled)
 		}
 	}
 	for name, tc := range cases {

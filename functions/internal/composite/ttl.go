@@ -2,6 +2,7 @@ package composite
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/structpb"
@@ -27,7 +28,7 @@ const (
 // ttl returns the TTL of the response. It grows with the time since the last change, because calls
 // are expensive for the API server and a composite resource can wait for an administrator for days.
 func (c *Composition) ttl(in Input, now time.Time) time.Duration {
-	status := conditionsOf(in.Composite)
+	status := statusOf(in.Composite)
 	switch {
 	// Crossplane drops events while this condition is False.
 	case !c.Settled || status.GetCondition("Responsive").Status == corev1.ConditionFalse:
@@ -35,24 +36,18 @@ func (c *Composition) ttl(in Input, now time.Time) time.Duration {
 	case c.Ready:
 		return ReadyTTL
 	}
-	last := createdAt(in.Composite)
+	changes := []time.Time{createdAt(in.Composite)}
 	for _, c := range status.Conditions {
-		last = later(last, c.LastTransitionTime.Time)
+		changes = append(changes, c.LastTransitionTime.Time)
 	}
 	for _, o := range in.Observed {
-		last = later(last, createdAt(o))
+		changes = append(changes, createdAt(o))
 	}
+	last := slices.MaxFunc(changes, time.Time.Compare)
 	if last.IsZero() {
 		return MinTTL
 	}
 	return min(max(now.Sub(last)/backoff, MinTTL), cmp.Or(c.MaxTTL, WaitingTTL))
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }
 
 func createdAt(o *structpb.Struct) time.Time {

@@ -25,15 +25,19 @@ func TestTTL(t *testing.T) {
 		limit      time.Duration // MaxTTL.
 		want       time.Duration
 	}{
-		"New":       {reason: "It is new.", made: time.Second, want: 5 * time.Second},
-		"OnItsWay":  {reason: "A condition changed recently.", made: time.Hour, conditions: []any{condition("A", "False", time.Hour), condition("B", "True", 20*time.Second)}, want: 5 * time.Second},
-		"Composing": {reason: "A composed resource is new.", made: time.Hour, conditions: []any{condition("A", "False", time.Hour)}, child: 90 * time.Second, want: 15 * time.Second},
-		"Waiting":   {reason: "Nothing has changed for ten minutes.", made: time.Hour, conditions: []any{condition("A", "False", 10*time.Minute)}, want: 100 * time.Second, limit: 5 * time.Minute},
+		"New": {reason: "It is new.", made: time.Second, want: 5 * time.Second},
+		"OnItsWay": {reason: "A condition changed recently.", made: time.Hour,
+			conditions: []any{condition("A", "False", time.Hour), condition("B", "True", 20*time.Second)}, want: 5 * time.Second},
+		"Composing": {reason: "A composed resource is new.", made: time.Hour, conditions: []any{condition("A", "False", time.Hour)}, child: 90 * time.Second,
+			want: 15 * time.Second},
+		"Waiting": {reason: "Nothing has changed for ten minutes.", made: time.Hour, conditions: []any{condition("A", "False", 10*time.Minute)},
+			want: 100 * time.Second, limit: 5 * time.Minute},
 		"Stuck":     {reason: "Nothing has changed for days.", made: 72 * time.Hour, conditions: []any{condition("A", "False", 48*time.Hour)}, want: time.Minute},
 		"Ready":     {reason: "It is ready.", ready: true, made: time.Minute, want: 5 * time.Minute},
 		"Unsettled": {reason: "The status must be written next.", ready: true, unsettled: true, made: 72 * time.Hour, want: 5 * time.Second},
-		"Paused":    {reason: "Crossplane drops events.", made: 72 * time.Hour, conditions: []any{condition("Responsive", "False", time.Hour)}, want: 5 * time.Second},
-		"Future":    {reason: "The clocks differ.", made: -time.Hour, want: 5 * time.Second},
+		"Paused": {reason: "Crossplane drops events.", made: 72 * time.Hour, conditions: []any{condition("Responsive", "False", time.Hour)},
+			want: 5 * time.Second},
+		"Future": {reason: "The clocks differ.", made: -time.Hour, want: 5 * time.Second},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

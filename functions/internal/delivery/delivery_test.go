@@ -1,12 +1,15 @@
 package delivery
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/types/known/structpb"
 	"sigs.k8s.io/yaml"
 
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
 // The statuses are from External Secrets 0.16.2 and 1.3.2, which write the same.
@@ -57,7 +60,7 @@ binding: {name: orders-old}
 conditions: [{type: Ready, status: "True", reason: SecretSynced, message: secret synced}]`,
 			want: want{Reason: v1alpha1.ReasonWaiting},
 		},
-		"EmptyRecord": {
+		"EmptyKVSecret": {
 			reason: "External Secrets reports success although it created no Secret.",
 			status: `
 refreshTime: "2026-01-02T03:04:05Z"
@@ -66,7 +69,7 @@ binding: {name: ""}
 conditions: [{type: Ready, status: "True", reason: SecretSynced, message: secret retained due to DeletionPolicy=Retain}]`,
 			want: want{Reason: v1alpha1.ReasonSyncFailed},
 		},
-		"EmptyRecordUnknownMessage": {
+		"EmptyKVSecretUnknownMessage": {
 			reason: "Without a binding there is no Secret, whatever the message says.",
 			status: `
 refreshTime: "2026-01-02T03:04:05Z"
@@ -74,8 +77,8 @@ syncedResourceVersion: 2-0123
 conditions: [{type: Ready, status: "True", reason: SecretSynced, message: nothing to do}]`,
 			want: want{Reason: v1alpha1.ReasonSyncFailed},
 		},
-		"EmptyRecordLater": {
-			reason: "The Secret still has the previous version of the record.",
+		"EmptyKVSecretLater": {
+			reason: "The Secret still has the previous version of the KV secret.",
 			status: `
 refreshTime: "2026-01-02T03:04:05Z"
 syncedResourceVersion: 2-0123
@@ -132,20 +135,18 @@ conditions: [{type: Ready, status: "False", reason: ResourceSyncedError, message
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			es := &ExternalSecret{}
-			es.Metadata.Generation = 2
-			es.Spec.Target.Name = "orders-db"
-			if err := yaml.UnmarshalStrict([]byte(tc.status), &es.Status); err != nil {
+			es := &structpb.Struct{}
+			manifest := "kind: ExternalSecret\nmetadata: {name: orders, generation: 2}\nspec: {target: {name: orders-db}}\nstatus: "
+			if err := yaml.Unmarshal([]byte(manifest+strings.ReplaceAll(tc.status, "\n", "\n  ")), es); err != nil {
 				t.Fatal(err)
 			}
-			d := Delivery{Secret: "orders-db", Observed: es}
-			p := d.Projection()
-			got := want{Ready: p.Ready, Written: p.Written}
-			if !p.Ready {
-				got.Reason = d.Undelivered("SecretProjected").Reason
+			d := Get(&composite.Builder{Observed: map[string]*structpb.Struct{ResourceExternalSecret: es}}, "")
+			got := want{Ready: d.Synced(), Written: d.Written()}
+			if !got.Ready {
+				got.Reason = d.DeliveredCondition("SecretProjected", "").Reason
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
-				t.Errorf("\n%s\nProjection(): -want, +got:\n%s", tc.reason, diff)
+				t.Errorf("\n%s\n-want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
@@ -154,10 +155,10 @@ conditions: [{type: Ready, status: "False", reason: ResourceSyncedError, message
 // TestSame verifies that an ExternalSecret that a user has added to is up to date, because an update
 // would not remove these additions.
 func TestSame(t *testing.T) {
-	with := func(data map[string]string) *ExternalSecret {
-		es := &ExternalSecret{}
+	with := func(data map[string]string) Spec {
+		es := Spec{}
 		if data != nil {
-			es.Spec.Target.Template = &Template{EngineVersion: "v2", MergePolicy: "Merge", Data: data}
+			es.Target.Template = &Template{EngineVersion: "v2", MergePolicy: "Merge", Data: data}
 		}
 		return es
 	}
@@ -173,8 +174,8 @@ func TestSame(t *testing.T) {
 		"NotApplied":    {desired: map[string]string{"A": "1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := Same(with(tc.desired), with(tc.observed)); got != tc.want {
-				t.Errorf("Same(...): want %t, got %t", tc.want, got)
+			if got := cmp.Equal(with(tc.desired), ownedFields(with(tc.observed), with(tc.desired))); got != tc.want {
+				t.Errorf("up to date: want %t, got %t", tc.want, got)
 			}
 		})
 	}

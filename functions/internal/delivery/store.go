@@ -3,9 +3,9 @@ package delivery
 import (
 	"encoding/base64"
 
-	"google.golang.org/protobuf/types/known/structpb"
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
@@ -15,8 +15,8 @@ import (
 const (
 	// StoreKind is the kind of a store of one namespace.
 	StoreKind = "SecretStore"
-	// ResourceNamespaceStore is the composition resource name of a NamespaceStore. It never
-	// changes.
+	// ResourceNamespaceStore is the composition resource name of the store for the access method
+	// Namespace.
 	ResourceNamespaceStore = "namespace-store"
 
 	// namespaceAccount is the ServiceAccount that Kubernetes creates in every namespace.
@@ -50,33 +50,12 @@ type StoreSpec struct {
 	} `json:"provider"`
 }
 
-// A StoreStatus has the fields of a SecretStore's status that the functions read.
-type StoreStatus struct {
-	Conditions []struct {
-		Type   string                 `json:"type"`
-		Status corev1.ConditionStatus `json:"status"`
-	} `json:"conditions"`
-}
-
-// Ready reports whether External Secrets can use the store.
-func (s StoreStatus) Ready() bool {
-	for _, c := range s.Conditions {
-		if c.Type == "Ready" {
-			return c.Status == corev1.ConditionTrue
-		}
-	}
-	return false
-}
-
-// A Store is an observed SecretStore.
-type Store = composite.Object[StoreSpec, StoreStatus]
-
-// NewStoreSpec returns the spec of a SecretStore for the server and mount of a record. It logs in
+// NewStoreSpec returns the spec of a SecretStore for the server and mount of a KV secret. It logs in
 // with a role of the Kubernetes auth method.
-func NewStoreSpec(record openbaov1alpha1.BaoSecretObservation, role, account string) *StoreSpec {
-	a, s := record.Access, &StoreSpec{}
+func NewStoreSpec(kv openbaov1alpha1.BaoSecretObservation, role, account string) *StoreSpec {
+	a, s := kv.Access, &StoreSpec{}
 	v := &s.Provider.Vault
-	v.Server, v.Namespace, v.Path, v.Version = a.Server, a.Namespace, record.Mount, "v2"
+	v.Server, v.Namespace, v.Path, v.Version = a.Server, a.Namespace, kv.Mount, "v2"
 	if a.CABundle != "" {
 		v.CABundle = base64.StdEncoding.EncodeToString([]byte(a.CABundle))
 	}
@@ -86,101 +65,72 @@ func NewStoreSpec(record openbaov1alpha1.BaoSecretObservation, role, account str
 	return s
 }
 
-// StoreResource composes a SecretStore. It is ready when the observed one has this spec and can be
-// used.
-func StoreResource(s composite.Subject, name string, spec *StoreSpec, observed *Store) (composite.Resource, error) {
-	manifest, err := composite.Manifest(s, APIVersion, StoreKind, name, nil, spec)
-	if err != nil {
-		return composite.Resource{}, err
-	}
-	upToDate, err := composite.UpToDate(observed, manifest, func(desired, observed *Store) bool {
-		return equality.Semantic.DeepEqual(desired.Spec, observed.Spec)
-	})
-	return composite.Resource{Manifest: manifest, Ready: upToDate && observed.Status.Ready()}, err
+// A Store is a composed SecretStore.
+type Store struct {
+	*composite.Composed[StoreSpec, struct{}]
 }
 
-// A NamespaceStore is the SecretStore of a composite resource with the access method Namespace. It
-// logs in as the ServiceAccount "default". Its role and policy are the same for all namespaces, and
-// only allow access to the records of the namespace of the ServiceAccount.
-type NamespaceStore struct {
-	Name string
-	// Observed is nil if the store does not exist.
-	Observed *Store
-}
-
-// ObserveNamespaceStore returns the store of a composite resource. Name is for a new store.
-func ObserveNamespaceStore(s composite.Subject, observed map[string]*structpb.Struct, name string) (NamespaceStore, error) {
-	o, err := composite.Observe[StoreSpec, StoreStatus](s, observed, ResourceNamespaceStore, StoreKind)
-	if o != nil {
-		name = o.Metadata.Name
-	}
-	return NamespaceStore{Name: name, Observed: o}, err
+// GetStore returns the SecretStore with a composition resource name.
+func GetStore(b *composite.Builder, resource string) Store {
+	return Store{composite.Get[StoreSpec, struct{}](b, resource, schema.FromAPIVersionAndKind(APIVersion, StoreKind))}
 }
 
 // Reference returns the reference to the store.
-func (n NamespaceStore) Reference() v1alpha1.SecretStoreReference {
-	return v1alpha1.SecretStoreReference{Kind: StoreKind, Name: n.Name}
+func (s Store) Reference() v1alpha1.SecretStoreReference {
+	return v1alpha1.SecretStoreReference{Kind: StoreKind, Name: s.Name}
 }
 
-// Resource composes the store. Its spec stays as observed while the provider does not report how
-// the record is read.
-func (n NamespaceStore) Resource(s composite.Subject, record openbaov1alpha1.BaoSecretObservation) (composite.Resource, error) {
-	spec := &StoreSpec{}
-	switch {
-	case record.Access != nil:
-		spec = NewStoreSpec(record, record.Access.Kubernetes.NamespaceRole, namespaceAccount)
-	case n.Observed != nil:
-		spec = &n.Observed.Spec
+// Valid reports whether External Secrets could log in with the store.
+func (s Store) Valid() bool { return s.Conditions.WasTrue(xpv2.TypeReady) }
+
+// Invalid reports whether External Secrets has tried to log in with the store, and failed.
+func (s Store) Invalid() bool { return !s.Conditions.None() && !s.Valid() }
+
+// ComposeForNamespace composes the store for the access method Namespace. Its role is the same for
+// all namespaces, and can read only the KV secrets of the ServiceAccount's namespace.
+func (s Store) ComposeForNamespace(kv openbaov1alpha1.BaoSecretObservation) {
+	var spec *StoreSpec
+	if kv.Access != nil {
+		spec = NewStoreSpec(kv, kv.Access.Kubernetes.NamespaceRole, namespaceAccount)
 	}
-	return StoreResource(s, n.Name, spec, n.Observed)
+	s.ComposeOrKeep(spec)
+	s.SetReady(s.Valid())
 }
 
-// MessagePending is for the time until External Secrets has checked the store, and until the access
-// method is known. One message for both saves an update of the composite resource.
-const MessagePending = "Access to the record is being set up."
-
-// NotReady returns the condition of a composite resource whose store is not ready.
-func (n NamespaceStore) NotReady(conditionType string) composite.Condition {
-	if n.Observed == nil || len(n.Observed.Status.Conditions) == 0 || n.Observed.Status.Ready() {
-		return composite.Waiting(conditionType, MessagePending)
+// NamespaceCondition returns the condition for a store of the access method Namespace that is not
+// ready or does not exist.
+func (s Store) NamespaceCondition(conditionType string) composite.Condition {
+	if !s.Invalid() {
+		return composite.Waiting(conditionType, "Access to the KV secret is being set up.")
 	}
-	k := n.Observed.Spec.Provider.Vault.Auth.Kubernetes
-	c := composite.Waiting(conditionType, "SecretStore %q cannot log in to OpenBao. The cause is in its events. If the role %q does not exist, an administrator must create it: "+
-		"see \"A store for each namespace\" in docs/install.md. External Secrets tries again every few minutes.", n.Name, k.Role)
-	c.Reason = v1alpha1.ReasonStoreNotReady
-	return c
+	return composite.False(conditionType, v1alpha1.ReasonStoreNotReady, "%s cannot log in to OpenBao. The cause is in its events. "+
+		`If the role %q does not exist, an administrator must create it: see "A store for each namespace" in docs/install.md. `+
+		"External Secrets tries again every few minutes.", s, s.Spec.Provider.Vault.Auth.Kubernetes.Role)
 }
 
 // Method returns the access method if the spec only has a secretStoreRef: Shared for a store that
 // the user has chosen, else the administrator's default. It is empty until the provider reports the
 // default.
-func Method(named v1alpha1.SecretStoreReference, record openbaov1alpha1.BaoSecretObservation) openbaov1alpha1.AccessMethod {
+func (d *Delivery) Method(named v1alpha1.SecretStoreReference) openbaov1alpha1.AccessMethod {
 	switch {
 	case named != SharedStore:
 		return openbaov1alpha1.AccessShared
-	case record.Access == nil:
+	case d.KV().Access == nil:
 		return ""
 	}
-	return record.Access.Default
+	return d.KV().Access.Default
 }
 
-// HasRead reports whether the ExternalSecret has delivered its current spec through a store, or
-// does not exist.
-func (d Delivery) HasRead(through v1alpha1.SecretStoreReference) bool {
-	return d.Observed == nil || d.current() == through && d.Projection().Ready
+// SwitchingTo reports whether the ExternalSecret exists, and has not read through a store yet.
+func (d *Delivery) SwitchingTo(store v1alpha1.SecretStoreReference) bool {
+	return d.ExternalSecret.Exists && (d.ExternalSecret.Spec.SecretStoreRef != store || !d.Synced())
 }
 
-// Through returns the wanted store if it is ready. Until then, it returns the current store of the
-// ExternalSecret.
-func (d Delivery) Through(wanted v1alpha1.SecretStoreReference, ready bool) v1alpha1.SecretStoreReference {
-	if ready || d.Observed == nil {
+// SelectStore returns the wanted store if it is ready. Until then, an existing ExternalSecret keeps
+// its store.
+func (d *Delivery) SelectStore(wanted v1alpha1.SecretStoreReference, ready bool) v1alpha1.SecretStoreReference {
+	if ready || !d.ExternalSecret.Exists {
 		return wanted
 	}
-	return d.current()
-}
-
-// current is the store of the observed ExternalSecret.
-func (d Delivery) current() v1alpha1.SecretStoreReference {
-	ref := d.Observed.Spec.SecretStoreRef
-	return v1alpha1.SecretStoreReference{Kind: ref.Kind, Name: ref.Name}
+	return d.ExternalSecret.Spec.SecretStoreRef
 }

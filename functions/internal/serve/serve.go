@@ -23,7 +23,7 @@ type cli struct {
 	Network            string `default:"tcp"   help:"Network of the gRPC server."`
 	Address            string `default:":9443" help:"Address of the gRPC server."`
 	MetricsAddress     string `default:":8080" env:"METRICS_ADDRESS" help:"Address to serve Prometheus metrics at. Empty: no metrics."`
-	TLSServerCertsDir  string `env:"TLS_SERVER_CERTS_DIR" help:"Directory with the server certificate (tls.crt), its key (tls.key) and the CA certificate for clients (ca.crt)."`
+	TLSServerCertsDir  string `env:"TLS_SERVER_CERTS_DIR" help:"Directory with tls.crt and tls.key of the server, and ca.crt for clients."`
 	Insecure           bool   `help:"Serve without mTLS, and ignore --tls-server-certs-dir."`
 	MaxRecvMessageSize int    `default:"4"     help:"Maximum size of a request in MiB."`
 }

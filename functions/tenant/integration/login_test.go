@@ -19,6 +19,7 @@ import (
 
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
+	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
 	"github.com/ryuvia/provider-terdut/functions/tenant/internal/tenant"
 	bao "github.com/ryuvia/provider-terdut/internal/clients/openbao/template"
 )
@@ -56,7 +57,8 @@ func TestSecretTemplate(t *testing.T) {
 	t.Run("URI", func(t *testing.T) { login(ctx, t, secret["DATABASE_URL"]) })
 	t.Run("pgpass", func(t *testing.T) {
 		quote := func(s string) string { return "'" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(s) + "'" }
-		login(ctx, t, "host="+s.Host+" port="+strconv.Itoa(s.Port)+" dbname="+quote(database)+" user="+quote(user)+" sslmode=verify-full sslrootcert="+ca+" passfile="+passfile)
+		login(ctx, t, "host="+s.Host+" port="+strconv.Itoa(s.Port)+" dbname="+quote(database)+" user="+quote(user)+
+			" sslmode=verify-full sslrootcert="+ca+" passfile="+passfile)
 	})
 	// The drivers for Java and .NET decode these like this.
 	t.Run("JDBC", func(t *testing.T) {
@@ -82,7 +84,8 @@ func TestSecretTemplate(t *testing.T) {
 			URI, HostAddr string
 			Login         []string
 		}{}
-		if err := json.Unmarshal([]byte(secret["config.json"]), &got); err != nil || got.URI != secret["uri"] || got.HostAddr != "" || !cmp.Equal(got.Login, []string{user, password}) {
+		if err := json.Unmarshal([]byte(secret["config.json"]), &got); err != nil || got.URI != secret["uri"] || got.HostAddr != "" ||
+			!cmp.Equal(got.Login, []string{user, password}) {
 			t.Errorf("got %+v, %v", got, err)
 		}
 	})
@@ -111,7 +114,8 @@ func serve(ctx context.Context, t *testing.T) *postgres.Server {
 	}
 	defer admin.Close(ctx) // A test.
 	role, name := pgx.Identifier{user}.Sanitize(), pgx.Identifier{database}.Sanitize()
-	for _, sql := range []string{"CREATE ROLE " + role + " LOGIN PASSWORD '" + strings.ReplaceAll(password, "'", "''") + "'", "CREATE DATABASE " + name + " OWNER " + role} {
+	for _, sql := range []string{"CREATE ROLE " + role + " LOGIN PASSWORD '" + strings.ReplaceAll(password, "'", "''") + "'",
+		"CREATE DATABASE " + name + " OWNER " + role} {
 		if _, err := admin.Exec(ctx, sql); err != nil {
 			t.Fatalf("%s: %v", sql, err)
 		}
@@ -138,7 +142,8 @@ func login(ctx context.Context, t *testing.T, connection string) {
 func deliver(t *testing.T, s *postgres.Server, data map[string]any) map[string]string {
 	t.Helper()
 	object := func(kind string, spec, status map[string]any) *structpb.Struct {
-		o, err := structpb.NewStruct(map[string]any{"kind": kind, "metadata": map[string]any{"namespace": "shop", "name": "orders", "uid": "uid"}, "spec": spec, "status": status})
+		o, err := structpb.NewStruct(map[string]any{"kind": kind, "metadata": map[string]any{"namespace": "shop", "name": "orders", "uid": "uid"}, "spec": spec,
+			"status": status})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -147,11 +152,11 @@ func deliver(t *testing.T, s *postgres.Server, data map[string]any) map[string]s
 	c, err := tenant.Compose(composite.Input{
 		Composite: object("Tenant", map[string]any{"database": database, "owner": user, "secretTemplate": map[string]any{"data": data}}, nil),
 		Observed: map[string]*structpb.Struct{
-			tenant.ResourceDatabase: object("PGDatabase", nil, map[string]any{"atProvider": map[string]any{"consumer": map[string]any{
+			"database": object("PGDatabase", nil, map[string]any{"atProvider": map[string]any{"consumer": map[string]any{
 				"host": s.Host, "port": s.Port, "sslMode": "verify-full", "caBundle": string(s.CABundle),
 			}}}),
-			tenant.ResourceCredential:     object("BaoSecret", nil, nil),
-			tenant.ResourceExternalSecret: object("ExternalSecret", nil, nil),
+			delivery.ResourceCredential:     object("BaoSecret", nil, nil),
+			delivery.ResourceExternalSecret: object("ExternalSecret", nil, nil),
 		},
 	})
 	if err != nil {
@@ -159,8 +164,8 @@ func deliver(t *testing.T, s *postgres.Server, data map[string]any) map[string]s
 	}
 
 	secret := map[string]string{}
-	record := c.Resources[tenant.ResourceCredential].Manifest.AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)["data"].([]any)
-	for _, item := range record {
+	kvSecret := c.Resources[delivery.ResourceCredential].Manifest.AsMap()["spec"].(map[string]any)["forProvider"].(map[string]any)["data"].([]any)
+	for _, item := range kvSecret {
 		item := item.(map[string]any)
 		key := item["key"].(string)
 		switch {
@@ -182,7 +187,7 @@ func deliver(t *testing.T, s *postgres.Server, data map[string]any) map[string]s
 		"last":      func(l []string) string { return l[len(l)-1] },
 		"toJson":    func(v any) (string, error) { b, err := json.Marshal(v); return string(b), err },
 	}
-	target := c.Resources[tenant.ResourceExternalSecret].Manifest.AsMap()["spec"].(map[string]any)["target"].(map[string]any)["template"].(map[string]any)
+	target := c.Resources[delivery.ResourceExternalSecret].Manifest.AsMap()["spec"].(map[string]any)["target"].(map[string]any)["template"].(map[string]any)
 	out := map[string]string{"uri": secret["uri"]}
 	for key, text := range target["data"].(map[string]any) {
 		b := &strings.Builder{}

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/openbao/openbao/api/v2"
 
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
@@ -28,54 +27,44 @@ func enable(t *testing.T, mount, kind string) {
 	})
 }
 
-// kubernetesRole returns a role with all settings.
-func kubernetesRole() openbao.KubernetesAuthRole {
-	return openbao.KubernetesAuthRole{
-		BoundServiceAccountNames:      []string{"app", "job-*"},
-		BoundServiceAccountNamespaces: []string{"team-a"},
-		Audience:                      "openbao",
-		AliasNameSource:               "serviceaccount_name",
-		TokenSettings:                 tokenSettings(),
-	}
+func policyObject(name string) openbao.Object {
+	return openbao.Object{Kind: openbao.KindPolicy, Name: name}
 }
 
-// appRoleRole returns a role with all settings.
-func appRoleRole() openbao.AppRoleRole {
-	return openbao.AppRoleRole{
-		RoleID: "chosen", SecretIDBoundCIDRs: []string{"192.0.2.0/24"}, SecretIDNumUses: 3, SecretIDTTL: 60, TokenSettings: tokenSettings(),
+// kubernetesRole and appRoleRole return valid settings with some changes.
+func kubernetesRole(changes openbao.Settings) openbao.Settings {
+	s := openbao.Settings{
+		"bound_service_account_names": []any{"job-*"}, "bound_service_account_namespaces": []any{"team-a"}, "token_max_ttl": 120.0, "token_period": 30.0,
 	}
+	maps.Copy(s, changes)
+	return s
 }
 
-func tokenSettings() openbao.TokenSettings {
-	return openbao.TokenSettings{
-		TokenTTL: 60, TokenMaxTTL: 120, TokenExplicitMaxTTL: 240, TokenPeriod: 30, TokenPolicies: []string{"a", "b"},
-		TokenBoundCIDRs: []string{"192.0.2.1", "2001:db8::/32"}, TokenNoDefaultPolicy: true, TokenNumUses: 7, TokenType: "service",
-	}
+func appRoleRole(changes openbao.Settings) openbao.Settings {
+	s := openbao.Settings{"bind_secret_id": true}
+	maps.Copy(s, changes)
+	return s
 }
 
-// policyCalls calls each function for policies, and returns the errors.
-func policyCalls(ctx context.Context, c *openbao.Client, name string) map[string]error {
+// objectCalls reads, writes and deletes an object, and returns the errors.
+func objectCalls(ctx context.Context, c *openbao.Client, o openbao.Object, s openbao.Settings) map[string]error {
 	errs := map[string]error{}
-	_, errs["ReadPolicy"] = c.ReadPolicy(ctx, name)
-	errs["WritePolicy"] = c.WritePolicy(ctx, name, "# nothing")
-	errs["DeletePolicy"] = c.DeletePolicy(ctx, name)
+	_, errs["read "+string(o.Kind)] = c.ReadObject(ctx, o)
+	errs["write "+string(o.Kind)] = c.WriteObject(ctx, o, s)
+	errs["delete "+string(o.Kind)] = c.DeleteObject(ctx, o)
 	return errs
+}
+
+func policyCalls(ctx context.Context, c *openbao.Client, name string) map[string]error {
+	return objectCalls(ctx, c, policyObject(name), openbao.Settings{"policy": "# nothing"})
 }
 
 func kubernetesCalls(ctx context.Context, c *openbao.Client, mount, name string) map[string]error {
-	errs := map[string]error{}
-	_, errs["ReadKubernetesAuthRole"] = c.ReadKubernetesAuthRole(ctx, mount, name)
-	errs["WriteKubernetesAuthRole"] = c.WriteKubernetesAuthRole(ctx, mount, name, kubernetesRole())
-	errs["DeleteKubernetesAuthRole"] = c.DeleteKubernetesAuthRole(ctx, mount, name)
-	return errs
+	return objectCalls(ctx, c, openbao.Object{Kind: openbao.KindKubernetesRole, Mount: mount, Name: name}, kubernetesRole(nil))
 }
 
 func appRoleCalls(ctx context.Context, c *openbao.Client, mount, name string) map[string]error {
-	errs := map[string]error{}
-	_, errs["ReadAppRoleRole"] = c.ReadAppRoleRole(ctx, mount, name)
-	errs["WriteAppRoleRole"] = c.WriteAppRoleRole(ctx, mount, name, appRoleRole())
-	errs["DeleteAppRoleRole"] = c.DeleteAppRoleRole(ctx, mount, name)
-	return errs
+	return objectCalls(ctx, c, openbao.Object{Kind: openbao.KindAppRole, Mount: mount, Name: name}, appRoleRole(nil))
 }
 
 func roleCalls(ctx context.Context, c *openbao.Client, mount, name string) map[string]error {
@@ -87,7 +76,7 @@ func roleCalls(ctx context.Context, c *openbao.Client, mount, name string) map[s
 // createAppRole creates a role, so that the client has checked the mount.
 func createAppRole(t *testing.T, c *openbao.Client, mount string) {
 	t.Helper()
-	if err := c.WriteAppRoleRole(t.Context(), mount, "x", openbao.AppRoleRole{BindSecretID: true}); err != nil {
+	if err := c.WriteObject(t.Context(), openbao.ObjectWithID(openbao.KindAppRole, mount+"/x"), appRoleRole(nil)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -96,16 +85,16 @@ func TestPolicy(t *testing.T) {
 	ctx := t.Context()
 	c := rootClient(t)
 	const name = "a policy%2f#?é"
-	if _, err := c.ReadPolicy(ctx, name); !openbao.IsNotFound(err) {
-		t.Errorf("ReadPolicy(...): want not found, got: %v", err)
+	if _, err := c.ReadObject(ctx, policyObject(name)); !openbao.IsNotFound(err) {
+		t.Errorf("ReadObject(...): want not found, got: %v", err)
 	}
 	for _, text := range []string{"\n# <&>\r\n path \"x\" { capabilities = [\"read\"] }\n\n", `{"path":{"y":{"capabilities":["list"]}}}`} {
-		if err := c.WritePolicy(ctx, name, text); err != nil {
+		if err := c.WriteObject(ctx, policyObject(name), openbao.Settings{"policy": text}); err != nil {
 			t.Fatal(err)
 		}
-		got, err := c.ReadPolicy(ctx, name)
-		if diff := cmp.Diff(text, got); diff != "" || err != nil {
-			t.Errorf("ReadPolicy(...): error %v, -want, +got:\n%s", err, diff)
+		got, err := c.ReadObject(ctx, policyObject(name))
+		if diff := cmp.Diff(text, got.Text("policy")); diff != "" || err != nil {
+			t.Errorf("ReadObject(...): error %v, -want, +got:\n%s", err, diff)
 		}
 	}
 	all, err := bao.Root().Sys().ListPoliciesWithContext(ctx)
@@ -113,84 +102,46 @@ func TestPolicy(t *testing.T) {
 		t.Errorf("the policy has another name on the server: %v, %v", all, err)
 	}
 	for range 2 {
-		if err := c.DeletePolicy(ctx, name); err != nil {
-			t.Errorf("DeletePolicy(...): %v", err)
+		if err := c.DeleteObject(ctx, policyObject(name)); err != nil {
+			t.Errorf("DeleteObject(...): %v", err)
 		}
 	}
-	if _, err := c.ReadPolicy(ctx, name); !openbao.IsNotFound(err) {
-		t.Errorf("ReadPolicy(...): want not found, got: %v", err)
+	if _, err := c.ReadObject(ctx, policyObject(name)); !openbao.IsNotFound(err) {
+		t.Errorf("ReadObject(...): want not found, got: %v", err)
 	}
 }
 
-// TestRoles verifies that a write replaces all settings of a role.
+// TestRoles verifies that a role has the settings that were written, until it is deleted.
 func TestRoles(t *testing.T) {
 	ctx := t.Context()
 	enable(t, "k8s/west", "kubernetes")
 	enable(t, "roles", "approle")
 	c := rootClient(t)
-	unordered := cmp.Options{cmpopts.SortSlices(strings.Compare), cmpopts.EquateEmpty()}
-	defaults := openbao.TokenSettings{TokenType: openbao.TokenTypeDefault}
-
-	notFound := func() {
-		t.Helper()
-		if _, err := c.ReadKubernetesAuthRole(ctx, "k8s/west", "app.1"); !openbao.IsNotFound(err) {
-			t.Errorf("ReadKubernetesAuthRole(...): want not found, got: %v", err)
-		}
-		if _, err := c.ReadAppRoleRole(ctx, "roles", "app.1"); !openbao.IsNotFound(err) {
-			t.Errorf("ReadAppRoleRole(...): want not found, got: %v", err)
-		}
-	}
-	notFound()
-	for _, want := range []openbao.KubernetesAuthRole{kubernetesRole(), {
-		BoundServiceAccountNames: []string{"*"}, BoundServiceAccountNamespaces: []string{"*"}, AliasNameSource: openbao.AliasNameSourceUID, TokenSettings: defaults,
-	}} {
-		if err := c.WriteKubernetesAuthRole(ctx, "k8s/west", "app.1", want); err != nil {
+	for o, tc := range map[openbao.Object]struct{ write, want openbao.Settings }{
+		openbao.ObjectWithID(openbao.KindKubernetesRole, "k8s/west/app.1"): {kubernetesRole(nil), kubernetesRole(nil)},
+		// The server would store the first notation in an invalid form.
+		openbao.ObjectWithID(openbao.KindAppRole, "roles/app.1"): {
+			openbao.Settings{"role_id": "chosen", "secret_id_bound_cidrs": []string{"2001:DB8:0::/48"}},
+			openbao.Settings{"role_id": "chosen", "secret_id_bound_cidrs": []any{"2001:db8::/48"}},
+		},
+	} {
+		if err := c.WriteObject(ctx, o, tc.write); err != nil {
 			t.Fatal(err)
 		}
-		got, err := c.ReadKubernetesAuthRole(ctx, "k8s/west", "app.1")
-		if diff := cmp.Diff(&want, got, unordered); diff != "" || err != nil {
-			t.Errorf("ReadKubernetesAuthRole(...): error %v, -want, +got:\n%s", err, diff)
+		got, err := c.ReadObject(ctx, o)
+		maps.DeleteFunc(got, func(field string, _ any) bool { return tc.want[field] == nil })
+		if diff := cmp.Diff(tc.want, got); diff != "" || err != nil {
+			t.Errorf("ReadObject(%v): error %v, -want, +got:\n%s", o, err, diff)
+		}
+		for range 2 {
+			if err := c.DeleteObject(ctx, o); err != nil {
+				t.Errorf("DeleteObject(%v): %v", o, err)
+			}
+		}
+		if _, err := c.ReadObject(ctx, o); !openbao.IsNotFound(err) {
+			t.Errorf("ReadObject(%v): want not found, got: %v", o, err)
 		}
 	}
-	for _, want := range []openbao.AppRoleRole{appRoleRole(), {RoleID: "another", BindSecretID: true, TokenSettings: defaults}} {
-		if err := c.WriteAppRoleRole(ctx, "roles", "app.1", want); err != nil {
-			t.Fatal(err)
-		}
-		got, err := c.ReadAppRoleRole(ctx, "roles", "app.1")
-		if diff := cmp.Diff(&want, got, unordered); diff != "" || err != nil {
-			t.Errorf("ReadAppRoleRole(...): error %v, -want, +got:\n%s", err, diff)
-		}
-	}
-	// An empty role ID is not changed. The server generates it for a new role.
-	for name, same := range map[string]bool{"app.1": true, "app.2": false} {
-		if err := c.WriteAppRoleRole(ctx, "roles", name, openbao.AppRoleRole{BindSecretID: true, TokenSettings: defaults}); err != nil {
-			t.Fatal(err)
-		}
-		got, err := c.ReadAppRoleRole(ctx, "roles", name)
-		if err != nil || got.RoleID == "" || (got.RoleID == "another") != same {
-			t.Errorf("ReadAppRoleRole(%q): %+v, %v", name, got, err)
-		}
-	}
-	// The server would store the first notation in an invalid form.
-	if err := c.WriteAppRoleRole(ctx, "roles", "app.1", openbao.AppRoleRole{SecretIDBoundCIDRs: []string{"2001:DB8:0::/48", "192.0.2.7/24"}}); err != nil {
-		t.Fatal(err)
-	}
-	got, err := c.ReadAppRoleRole(ctx, "roles", "app.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff([]string{"192.0.2.7/24", "2001:db8::/48"}, got.SecretIDBoundCIDRs, unordered); diff != "" {
-		t.Errorf("SecretIDBoundCIDRs: -want, +got:\n%s", diff)
-	}
-	for range 2 {
-		if err := c.DeleteKubernetesAuthRole(ctx, "k8s/west", "app.1"); err != nil {
-			t.Errorf("DeleteKubernetesAuthRole(...): %v", err)
-		}
-		if err := c.DeleteAppRoleRole(ctx, "roles", "app.1"); err != nil {
-			t.Errorf("DeleteAppRoleRole(...): %v", err)
-		}
-	}
-	notFound()
 }
 
 // TestRolesWrongMount verifies that a missing or another auth method is not reported as a missing
@@ -250,12 +201,12 @@ func TestAccessDenied(t *testing.T) {
 	maps.Copy(errs, appRoleCalls(ctx, c, "denied", "x"))
 	wantReason(t, errs, openbao.ReasonPermissionDenied, "no permission")
 	wantMessages(t, errs, map[string]string{
-		"ReadPolicy":        `cannot read policy "x": permission denied: needs read on "sys/policies/acl/x"`,
-		"WritePolicy":       `cannot write policy "x": permission denied: needs create and update on "sys/policies/acl/x"`,
-		"DeletePolicy":      `cannot delete policy "x": permission denied: needs delete on "sys/policies/acl/x"`,
-		"ReadAppRoleRole":   `cannot read AppRole role "denied/x": permission denied: needs read on "auth/denied/role/x"`,
-		"WriteAppRoleRole":  `cannot write AppRole role "denied/x": permission denied: needs create and update on "auth/denied/role/x"`,
-		"DeleteAppRoleRole": `cannot delete AppRole role "denied/x": permission denied: needs delete on "auth/denied/role/x"`,
+		"read policy":         `cannot read policy "x": permission denied: needs read on "sys/policies/acl/x"`,
+		"write policy":        `cannot write policy "x": permission denied: needs create and update on "sys/policies/acl/x"`,
+		"delete policy":       `cannot delete policy "x": permission denied: needs delete on "sys/policies/acl/x"`,
+		"read AppRole role":   `cannot read AppRole role "denied/x": permission denied: needs read on "auth/denied/role/x"`,
+		"write AppRole role":  `cannot write AppRole role "denied/x": permission denied: needs create and update on "auth/denied/role/x"`,
+		"delete AppRole role": `cannot delete AppRole role "denied/x": permission denied: needs delete on "auth/denied/role/x"`,
 	})
 }
 
@@ -276,8 +227,8 @@ func TestAccessNotAnswered(t *testing.T) {
 	}
 	for _, body := range []string{"{}", "null", `{"data":null}`, `{"data":{}}`, "[]"} {
 		c, _ := scripted(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(body)) })
-		if _, err := c.ReadPolicy(ctx, "x"); !openbao.IsUnreachable(err) {
-			t.Errorf("ReadPolicy(...): want unreachable for %s, got: %v", body, err)
+		if _, err := c.ReadObject(ctx, policyObject("x")); openbao.ReasonOf(err) != openbao.ReasonUnreachable {
+			t.Errorf("ReadObject(...): want unreachable for %s, got: %v", body, err)
 		}
 	}
 
@@ -319,34 +270,33 @@ func TestAccessRejected(t *testing.T) {
 	enable(t, "rejected-k", "kubernetes")
 	enable(t, "rejected-a", "approle")
 	c := rootClient(t)
-	if err := c.WriteAppRoleRole(ctx, "rejected-a", "first", openbao.AppRoleRole{RoleID: "taken", BindSecretID: true}); err != nil {
+	if err := c.WriteObject(ctx, openbao.ObjectWithID(openbao.KindAppRole, "rejected-a/first"), openbao.Settings{"role_id": "taken"}); err != nil {
 		t.Fatal(err)
 	}
-	kubernetes := func(change func(*openbao.KubernetesAuthRole)) error {
-		r := kubernetesRole()
-		change(&r)
-		return c.WriteKubernetesAuthRole(ctx, "rejected-k", "x", r)
+	kubernetes := func(field string, value any) error {
+		return c.WriteObject(ctx, openbao.ObjectWithID(openbao.KindKubernetesRole, "rejected-k/x"), kubernetesRole(openbao.Settings{field: value}))
 	}
-	appRole := func(change func(*openbao.AppRoleRole)) error {
-		r := appRoleRole()
-		change(&r)
-		return c.WriteAppRoleRole(ctx, "rejected-a", "x", r)
+	appRole := func(field string, value any) error {
+		return c.WriteObject(ctx, openbao.ObjectWithID(openbao.KindAppRole, "rejected-a/x"), appRoleRole(openbao.Settings{field: value}))
+	}
+	text := func(s string) error {
+		return c.WriteObject(ctx, policyObject("rejected"), openbao.Settings{"policy": s})
 	}
 	for name, tc := range map[string]struct {
 		err  error
 		want string
 	}{
-		"invalid policy":      {c.WritePolicy(ctx, "rejected", "path nope"), "failed to parse policy"},
-		"invalid capability":  {c.WritePolicy(ctx, "rejected", `path "x" { capabilities = ["fly"] }`), `invalid capability "fly"`},
-		"empty policy":        {c.WritePolicy(ctx, "rejected", " \n"), "must not be empty"},
-		"base64 policy":       {c.WritePolicy(ctx, "rejected", "IyBub3RoaW5n"), "base64"},
-		"no ServiceAccounts":  {kubernetes(func(r *openbao.KubernetesAuthRole) { r.BoundServiceAccountNames = nil }), "can not be empty"},
-		"invalid token type":  {kubernetes(func(r *openbao.KubernetesAuthRole) { r.TokenType = "golden" }), "token_type"},
-		"periodic batch type": {kubernetes(func(r *openbao.KubernetesAuthRole) { r.TokenType = "batch" }), "periodic"},
-		"TTL over maximum":    {kubernetes(func(r *openbao.KubernetesAuthRole) { r.TokenTTL = 121 }), "token_max_ttl"},
-		"invalid CIDR":        {appRole(func(r *openbao.AppRoleRole) { r.SecretIDBoundCIDRs = []string{"192.0.2.1"} }), "invalid CIDR address"},
-		"duplicate role ID":   {appRole(func(r *openbao.AppRoleRole) { r.RoleID = "taken" }), "role_id already in use"},
-		"no restrictions":     {appRole(func(r *openbao.AppRoleRole) { r.SecretIDBoundCIDRs, r.TokenBoundCIDRs = nil, nil }), "at least one constraint"},
+		"invalid policy":      {text("path nope"), "failed to parse policy"},
+		"invalid capability":  {text(`path "x" { capabilities = ["fly"] }`), `invalid capability "fly"`},
+		"empty policy":        {text(" \n"), "must not be empty"},
+		"base64 policy":       {text("IyBub3RoaW5n"), "base64"},
+		"no ServiceAccounts":  {kubernetes("bound_service_account_names", nil), "can not be empty"},
+		"invalid token type":  {kubernetes("token_type", "golden"), "token_type"},
+		"periodic batch type": {kubernetes("token_type", "batch"), "periodic"},
+		"TTL over maximum":    {kubernetes("token_ttl", 121), "token_max_ttl"},
+		"invalid CIDR":        {appRole("secret_id_bound_cidrs", []string{"192.0.2.1"}), "invalid CIDR address"},
+		"duplicate role ID":   {appRole("role_id", "taken"), "role_id already in use"},
+		"no restrictions":     {appRole("bind_secret_id", false), "at least one constraint"},
 	} {
 		if openbao.ReasonOf(tc.err) != openbao.ReasonRejected || !strings.Contains(tc.err.Error(), tc.want) {
 			t.Errorf("%s: want a rejection with %q, got: %v", name, tc.want, tc.err)

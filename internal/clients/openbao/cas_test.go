@@ -12,13 +12,13 @@ import (
 )
 
 // TestCheckAndSet verifies that a write needs the current version from the metadata, in every
-// state of a record.
+// state of a KV secret.
 func TestCheckAndSet(t *testing.T) {
 	for name, tc := range map[string]struct {
 		prepare func(t *testing.T, path string)
 		current int
 	}{
-		"no record": {
+		"no KV secret": {
 			prepare: func(*testing.T, string) {},
 		},
 		"no versions": {

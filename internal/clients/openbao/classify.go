@@ -80,7 +80,7 @@ func (r request) classify(resp *response) *Error {
 	case resp.status == http.StatusForbidden, resp.status == http.StatusUnauthorized:
 		e.Reason = ReasonPermissionDenied
 	case resp.status == http.StatusBadRequest && says(textCAS, textMetaCAS, textMetaGone):
-		e.Reason, e.detail = ReasonCASMismatch, "the record was changed since it was read"
+		e.Reason, e.detail = ReasonCASMismatch, "the KV secret was changed since it was read"
 		return e
 	case resp.status == http.StatusBadRequest && says(textUpgrading):
 		e.detail = "the engine is being upgraded"

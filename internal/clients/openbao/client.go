@@ -1,4 +1,4 @@
-// Package openbao is a client of OpenBao: records of the key-value engine version 2, ACL policies,
+// Package openbao is a client of OpenBao: KV secrets of the key-value engine version 2, ACL policies,
 // and roles of the Kubernetes and AppRole auth methods.
 //
 // It uses the raw requests of OpenBao's API module. The typed functions of that module change JSON
@@ -18,7 +18,7 @@ import (
 
 const (
 	defaultTimeout = 10 * time.Second
-	// maxResponse is the maximum size of a response in bytes. Records are much smaller.
+	// maxResponse is the maximum size of a response in bytes. KV secrets are much smaller.
 	maxResponse = 4 << 20
 	// userAgent identifies the provider in the audit log of the server.
 	userAgent = "provider-terdut"

@@ -13,13 +13,13 @@ import (
 type Reason string
 
 const (
-	// ReasonNotFound means that the record, its version, the policy or the role does not exist.
+	// ReasonNotFound means that the KV secret, its version, the policy or the role does not exist.
 	ReasonNotFound Reason = "NotFound"
-	// ReasonDeleted means that the version of the record was deleted or destroyed. The record still
-	// exists.
+	// ReasonDeleted means that the version of the KV secret was deleted or destroyed. The KV secret
+	// still exists.
 	ReasonDeleted Reason = "Deleted"
 	// ReasonMountNotFound means that no key-value engine version 2, or no auth method of the right
-	// type, is mounted at the path. Without any rights below the path, a token gets
+	// type, is mounted at the path. Without any capabilities below the path, a token gets
 	// ReasonPermissionDenied instead.
 	ReasonMountNotFound Reason = "MountNotFound"
 	// ReasonPermissionDenied means that the policies of the token do not allow the request, or that
@@ -29,7 +29,7 @@ const (
 	ReasonSealed Reason = "Sealed"
 	// ReasonStandby means that a standby node did not forward the request.
 	ReasonStandby Reason = "Standby"
-	// ReasonCASMismatch means that the record was changed since it was read. Nothing was written.
+	// ReasonCASMismatch means that the KV secret was changed since it was read. Nothing was written.
 	ReasonCASMismatch Reason = "CASMismatch"
 	// ReasonUnreachable means that there was no valid response, or that the server is not
 	// available. A write may have succeeded.
@@ -43,7 +43,7 @@ type Error struct {
 	Reason Reason
 	// Operation that failed, for example "read data".
 	Operation string
-	// Mount and Path of the record.
+	// Mount and Path of the KV secret.
 	Mount, Path string
 	// Capability that a policy must grant on APIPath, for ReasonPermissionDenied.
 	Capability, APIPath string
@@ -105,9 +105,6 @@ func IsMountNotFound(err error) bool { return ReasonOf(err) == ReasonMountNotFou
 // IsPermissionDenied reports whether the reason is ReasonPermissionDenied.
 func IsPermissionDenied(err error) bool { return ReasonOf(err) == ReasonPermissionDenied }
 
-// IsUnreachable reports whether the reason is ReasonUnreachable.
-func IsUnreachable(err error) bool { return ReasonOf(err) == ReasonUnreachable }
-
 // IsInvalid reports whether the request was not sent because a name or value is invalid. No object
 // with such a name can exist.
 func IsInvalid(err error) bool {
@@ -124,12 +121,20 @@ func (r request) error(reason Reason, detail string) *Error {
 		Reason:     reason,
 		Operation:  r.operation,
 		Mount:      r.mount,
-		Path:       r.record,
+		Path:       r.kvPath,
 		object:     r.object,
 		Capability: r.capability,
 		APIPath:    r.path,
 		detail:     detail,
 	}
+}
+
+// rejected converts an error of a validation. It returns nil for nil.
+func (r request) rejected(err error) error {
+	if err == nil {
+		return nil
+	}
+	return r.error(ReasonRejected, err.Error())
 }
 
 // unreachable converts an error of the transport. It keeps only types of errors that do not contain

@@ -10,14 +10,14 @@ import (
 	"strconv"
 )
 
-// Data is a version of a record.
+// Data is a version of a KV secret.
 type Data struct {
 	// Values are the JSON values by key. They are not decoded, so that a write does not change the
 	// values of other clients.
 	Values map[string]json.RawMessage
 	// Version starts at 1.
 	Version int
-	// CustomMetadata of the record.
+	// CustomMetadata of the KV secret.
 	CustomMetadata map[string]string
 }
 
@@ -46,10 +46,10 @@ func Text(s string) json.RawMessage {
 	return b
 }
 
-// ReadData returns a version of a record. Version 0 is the current version. IsNotFound reports
+// ReadData returns a version of a KV secret. Version 0 is the current version. IsNotFound reports
 // whether the version does not exist, and IsDeleted whether it was deleted or destroyed.
 func (c *Client) ReadData(ctx context.Context, mount, path string, version int) (*Data, error) {
-	r, err := recordRequest(opReadData, http.MethodGet, "data", mount, path, "read")
+	r, err := kvRequest(opReadData, http.MethodGet, "data", mount, path, "read")
 	if err != nil {
 		return nil, err
 	}
@@ -80,14 +80,14 @@ func (c *Client) ReadData(ctx context.Context, mount, path string, version int) 
 
 // WriteData writes and returns a new version with these values only. If the current version is not
 // cas, the error has ReasonCASMismatch. A deleted or destroyed version is also a current version.
-// For a record without versions, cas is 0.
+// For a KV secret without versions, cas is 0.
 func (c *Client) WriteData(ctx context.Context, mount, path string, data map[string]json.RawMessage, cas int) (int, error) {
 	capability := "update"
 	if cas == 0 {
-		// A record with metadata but without versions needs update.
+		// A KV secret with metadata but without versions needs update.
 		capability = "create and update"
 	}
-	r, err := recordRequest(opWriteData, http.MethodPost, "data", mount, path, capability)
+	r, err := kvRequest(opWriteData, http.MethodPost, "data", mount, path, capability)
 	if err != nil {
 		return 0, err
 	}
@@ -98,10 +98,7 @@ func (c *Client) WriteData(ctx context.Context, mount, path string, data map[str
 	if data == nil {
 		data = map[string]json.RawMessage{}
 	}
-	r.body, err = encode(map[string]any{"options": map[string]int{"cas": cas}, "data": data})
-	if err != nil {
-		return 0, r.error(ReasonRejected, "a value is not valid JSON")
-	}
+	r.body = map[string]any{"options": map[string]int{"cas": cas}, "data": data}
 	var a struct {
 		Data struct {
 			Version int `json:"version"`
@@ -128,11 +125,8 @@ func encode(v any) ([]byte, error) {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), nil
 }
 
-// recordRequest returns a request for the data or the metadata of a record.
-func recordRequest(operation, method, api, mount, path, capability string) (request, error) {
-	r := request{operation: operation, method: method, path: mount + "/" + api + "/" + path, mount: mount, record: path, capability: capability}
-	if err := ValidatePath(mount, path); err != nil {
-		return r, r.error(ReasonRejected, err.Error())
-	}
-	return r, nil
+// kvRequest returns a request for the data or the metadata of a KV secret.
+func kvRequest(operation, method, api, mount, path, capability string) (request, error) {
+	r := request{operation: operation, method: method, path: mount + "/" + api + "/" + path, mount: mount, kvPath: path, capability: capability}
+	return r, r.rejected(validatePath(mount, path))
 }

@@ -39,10 +39,10 @@ func TestVersionStates(t *testing.T) {
 	tags := map[string]string{"owner": "shop"}
 
 	if _, err := c.ReadMetadata(ctx, server.Mount, path); !openbao.IsNotFound(err) {
-		t.Errorf("no record: ReadMetadata(...): %v", err)
+		t.Errorf("no KV secret: ReadMetadata(...): %v", err)
 	}
 	if _, err := c.ReadData(ctx, server.Mount, path, 0); !openbao.IsNotFound(err) {
-		t.Errorf("no record: ReadData(...): %v", err)
+		t.Errorf("no KV secret: ReadData(...): %v", err)
 	}
 
 	if err := c.WriteMetadata(ctx, server.Mount, path, openbao.MetadataWrite{CustomMetadata: tags}); err != nil {
@@ -99,10 +99,10 @@ func TestVersionStates(t *testing.T) {
 		}
 	}
 	if _, err := c.ReadMetadata(ctx, server.Mount, path); !openbao.IsNotFound(err) {
-		t.Errorf("deleted record: ReadMetadata(...): %v", err)
+		t.Errorf("deleted KV secret: ReadMetadata(...): %v", err)
 	}
 	if _, err := c.ReadData(ctx, server.Mount, path, 1); !openbao.IsNotFound(err) {
-		t.Errorf("deleted record: ReadData(..., 1): %v", err)
+		t.Errorf("deleted KV secret: ReadData(..., 1): %v", err)
 	}
 }
 
@@ -156,7 +156,8 @@ func TestForeignKeys(t *testing.T) {
 	if _, ok := after.Text("big"); ok {
 		t.Error("Text must not convert numbers")
 	}
-	if got := fmt.Sprintf("%v %+v %#v %s", after, after, *after, *after); cmp.Diff("(data of version 2) (data of version 2) (data of version 2) (data of version 2)", got) != "" {
+	if got := fmt.Sprintf("%v %+v %#v %s", after, after, *after,
+		*after); cmp.Diff("(data of version 2) (data of version 2) (data of version 2) (data of version 2)", got) != "" {
 		t.Error("formatted data contains values")
 	}
 }
@@ -175,7 +176,8 @@ func TestCustomMetadata(t *testing.T) {
 	}
 	m.CustomMetadata["owner"] = "us"
 	five := 5
-	if err := c.WriteMetadata(ctx, server.Mount, path, openbao.MetadataWrite{CustomMetadata: m.CustomMetadata, MetadataVersion: m.MetadataVersion, MaxVersions: &five}); err != nil {
+	if err := c.WriteMetadata(ctx, server.Mount, path,
+		openbao.MetadataWrite{CustomMetadata: m.CustomMetadata, MetadataVersion: m.MetadataVersion, MaxVersions: &five}); err != nil {
 		t.Fatal(err)
 	}
 	// Nil fields are not changed.

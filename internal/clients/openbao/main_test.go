@@ -16,7 +16,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 )
 
-// bao is the server for all tests of this package. Each test uses its own records.
+// bao is the server for all tests of this package. Each test uses its own KV secrets.
 var bao *server.Server
 
 func TestMain(m *testing.M) {

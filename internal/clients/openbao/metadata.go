@@ -12,10 +12,10 @@ import (
 	"unicode"
 )
 
-// Metadata of a record.
+// Metadata of a KV secret.
 type Metadata struct {
 	// CurrentVersion is the latest version, even if it was deleted or destroyed. It is 0 for a
-	// record without versions.
+	// KV secret without versions.
 	CurrentVersion int `json:"current_version"`
 	// Versions that the server has not removed, by number.
 	Versions map[int]Version `json:"versions"`
@@ -23,12 +23,12 @@ type Metadata struct {
 	CustomMetadata map[string]string `json:"custom_metadata"`
 	// MetadataVersion counts the changes of the metadata. It is 0 before OpenBao 2.4.
 	MetadataVersion int `json:"current_metadata_version"`
-	// MaxVersions is 0 if the record uses the setting of the engine.
+	// MaxVersions is 0 if the KV secret uses the setting of the engine.
 	MaxVersions int  `json:"max_versions"`
 	Created     Time `json:"created_time"`
 }
 
-// A Version in the metadata of a record.
+// A Version in the metadata of a KV secret.
 type Version struct {
 	Created Time `json:"created_time"`
 	// Deleted can be in the future. It is zero if the version is not deleted.
@@ -52,7 +52,7 @@ func (v Version) Live(now time.Time) bool {
 	return !v.Destroyed && (v.Deleted.IsZero() || v.Deleted.After(now))
 }
 
-// Current returns the current version, or false for a record without versions.
+// Current returns the current version, or false for a KV secret without versions.
 func (m *Metadata) Current() (Version, bool) {
 	v, ok := m.Versions[m.CurrentVersion]
 	return v, ok
@@ -62,7 +62,7 @@ func (m *Metadata) Current() (Version, bool) {
 type MetadataWrite struct {
 	// CustomMetadata replaces all keys, including those of other clients.
 	CustomMetadata map[string]string
-	// MetadataVersion that was read, or 0 for a new record.
+	// MetadataVersion that was read, or 0 for a new KV secret.
 	MetadataVersion int
 	// MaxVersions is 0 for the setting of the engine.
 	MaxVersions *int
@@ -89,10 +89,10 @@ func ValidateCustomMetadata(m map[string]string) error {
 	return nil
 }
 
-// ReadMetadata returns the metadata of a record. IsNotFound reports whether the record does not
+// ReadMetadata returns the metadata of a KV secret. IsNotFound reports whether the KV secret does not
 // exist.
 func (c *Client) ReadMetadata(ctx context.Context, mount, path string) (*Metadata, error) {
-	r, err := recordRequest(opReadMetadata, http.MethodGet, "metadata", mount, path, "read")
+	r, err := kvRequest(opReadMetadata, http.MethodGet, "metadata", mount, path, "read")
 	if err != nil {
 		return nil, err
 	}
@@ -115,16 +115,16 @@ func (c *Client) ReadMetadata(ctx context.Context, mount, path string) (*Metadat
 	return &a.Data.Metadata, nil
 }
 
-// WriteMetadata changes the metadata of a record, and creates the record if it does not exist. If
-// the metadata was changed since it was read, the error has ReasonCASMismatch. Versions before
-// OpenBao 2.4 do not check this, and overwrite the change.
+// WriteMetadata changes the metadata of a KV secret, and creates the KV secret if it does not
+// exist. If the metadata was changed since it was read, the error has ReasonCASMismatch. Versions
+// before OpenBao 2.4 do not check this, and overwrite the change.
 func (c *Client) WriteMetadata(ctx context.Context, mount, path string, w MetadataWrite) error {
-	r, err := recordRequest(opWriteMetadata, http.MethodPost, "metadata", mount, path, "create and update")
+	r, err := kvRequest(opWriteMetadata, http.MethodPost, "metadata", mount, path, "create and update")
 	if err != nil {
 		return err
 	}
 	if err := ValidateCustomMetadata(w.CustomMetadata); err != nil {
-		return r.error(ReasonRejected, err.Error())
+		return r.rejected(err)
 	}
 	if err := c.requireMount(ctx, kv2(mount), mount+"/config"); err != nil {
 		return err
@@ -136,15 +136,14 @@ func (c *Client) WriteMetadata(ctx context.Context, mount, path string, w Metada
 	if w.MaxVersions != nil {
 		body["max_versions"] = *w.MaxVersions
 	}
-	if r.body, err = encode(body); err != nil {
-		return r.error(ReasonRejected, "the metadata cannot be encoded")
-	}
+	r.body = body
 	return c.do(ctx, r, nil)
 }
 
-// DeleteMetadata deletes a record with all its versions. It succeeds if the record does not exist.
+// DeleteMetadata deletes a KV secret with all its versions. It succeeds if the KV secret does not
+// exist.
 func (c *Client) DeleteMetadata(ctx context.Context, mount, path string) error {
-	r, err := recordRequest(opDeleteMetadata, http.MethodDelete, "metadata", mount, path, "delete")
+	r, err := kvRequest(opDeleteMetadata, http.MethodDelete, "metadata", mount, path, "delete")
 	if err != nil {
 		return err
 	}
@@ -157,7 +156,7 @@ func (c *Client) DeleteMetadata(ctx context.Context, mount, path string) error {
 // List returns the names below a folder of the engine, sorted. Names of folders end with a slash. A
 // folder that does not exist is empty.
 func (c *Client) List(ctx context.Context, mount, folder string) ([]string, error) {
-	r, err := recordRequest(opList, http.MethodGet, "metadata", mount, folder, "list")
+	r, err := kvRequest(opList, http.MethodGet, "metadata", mount, folder, "list")
 	if err != nil {
 		return nil, err
 	}
@@ -175,15 +174,15 @@ func (c *Client) List(ctx context.Context, mount, folder string) ([]string, erro
 	return a.Data.Keys, err
 }
 
-// Keys of the custom metadata with which the provider marks its records.
+// Keys of the custom metadata with which the provider marks its KV secrets.
 const (
 	TagManagedBy    = "terdut-managed-by"
 	TagControlPlane = "terdut-control-plane"
 	TagOwnerUID     = "terdut-owner-uid"
 	TagOwner        = "terdut-owner"
 	// TagHolder is the UID of the BaoSecret that acts for the owner. Only this BaoSecret can delete
-	// the record, because users cannot choose the UID of an object.
+	// the KV secret, because users cannot choose the UID of an object.
 	TagHolder = "terdut-holder"
-	// TagRetained marks the record of a deleted owner.
+	// TagRetained marks the KV secret of a deleted owner.
 	TagRetained = "terdut-retained"
 )

@@ -31,7 +31,7 @@ func (e engine) at(path string) bool {
 	return path == e.path+"/" || authPrefix+path == e.path+"/"
 }
 
-// verifyNotFound checks the mount if err says that a record or role does not exist. An engine of
+// verifyNotFound checks the mount if err says that a KV secret or role does not exist. An engine of
 // another type or version gives the same response for every path.
 func (c *Client) verifyNotFound(ctx context.Context, e engine, below string, err error) error {
 	if !IsNotFound(err) {
@@ -44,7 +44,7 @@ func (c *Client) verifyNotFound(ctx context.Context, e engine, below string, err
 }
 
 // requireMount checks the mount before the first request. An engine of another type or version
-// would accept some writes with another meaning. The token must have rights on the path below.
+// would accept some writes with another meaning. The token must have capabilities on the path below.
 func (c *Client) requireMount(ctx context.Context, e engine, below string) error {
 	c.mu.Lock()
 	known := c.mounts[e]
@@ -61,7 +61,7 @@ func (c *Client) setMount(e engine, ok bool) {
 	c.mounts[e] = ok
 }
 
-// checkMount reads the type of the mount. Every token with rights below the mount can do that.
+// checkMount reads the type of the mount. Every token with capabilities below the mount can do that.
 func (c *Client) checkMount(ctx context.Context, e engine, below string) error {
 	r := request{operation: opMount, method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
 	var a struct {

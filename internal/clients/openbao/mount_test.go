@@ -10,8 +10,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 )
 
-// recordCalls calls each function for records, and returns the errors.
-func recordCalls(ctx context.Context, c *openbao.Client, mount, path string) map[string]error {
+// kvCalls calls each function for KV secrets, and returns the errors.
+func kvCalls(ctx context.Context, c *openbao.Client, mount, path string) map[string]error {
 	errs := map[string]error{}
 	_, errs["ReadMetadata"] = c.ReadMetadata(ctx, mount, path)
 	_, errs["ReadData"] = c.ReadData(ctx, mount, path, 0)
@@ -21,7 +21,7 @@ func recordCalls(ctx context.Context, c *openbao.Client, mount, path string) map
 	return errs
 }
 
-// TestWrongMount verifies that a wrong mount is not reported as a missing record, and that
+// TestWrongMount verifies that a wrong mount is not reported as a missing KV secret, and that
 // nothing is written to it.
 func TestWrongMount(t *testing.T) {
 	ctx := t.Context()
@@ -43,20 +43,20 @@ func TestWrongMount(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := newClient(t, openbao.Auth{Token: tc.token})
-			wantReason(t, recordCalls(ctx, c, tc.mount, tc.path), tc.want, name)
+			wantReason(t, kvCalls(ctx, c, tc.mount, tc.path), tc.want, name)
 		})
 	}
 
 	if s, err := bao.Root().Logical().ListWithContext(ctx, "version1"); err != nil || s != nil {
-		t.Errorf("the engine of version 1 has records: %v", err)
+		t.Errorf("the engine of version 1 has KV secrets: %v", err)
 	}
 	d, err := rootClient(t).ReadData(ctx, server.Mount, "data/spelled", 0)
 	if err != nil || d.Version != 1 {
-		t.Errorf("the record at the other path was changed: %v", err)
+		t.Errorf("the KV secret at the other path was changed: %v", err)
 	}
 }
 
-// TestPaths verifies that each valid path is another record with the same path on the server,
+// TestPaths verifies that each valid path is another KV secret with the same path on the server,
 // and that invalid paths are not sent.
 func TestPaths(t *testing.T) {
 	ctx := t.Context()
@@ -65,7 +65,8 @@ func TestPaths(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	valid := []string{"data/x", "datax", "metadata/x", "x y", "x%2fy", "x%252fy", "x#y", "x?y", "x&y=z", "x+y", "x;y", "x:y", "x@y", "x*", "é/日本", "~", "a..b", "...", "x/y/z"}
+	valid := []string{"data/x", "datax", "metadata/x", "x y", "x%2fy", "x%252fy", "x#y", "x?y", "x&y=z", "x+y", "x;y", "x:y", "x@y", "x*", "é/日本", "~",
+		"a..b", "...", "x/y/z"}
 	for _, p := range valid {
 		if _, err := c.WriteData(ctx, "a/b", p, text(p), 0); err != nil {
 			t.Errorf("WriteData(%q): %v", p, err)
@@ -80,7 +81,7 @@ func TestPaths(t *testing.T) {
 			continue
 		}
 		if v, _ := d.Text("k"); v != p {
-			t.Errorf("ReadData(%q): returned another record", p)
+			t.Errorf("ReadData(%q): returned another KV secret", p)
 		}
 	}
 	got := map[string]bool{}
@@ -97,11 +98,11 @@ func TestPaths(t *testing.T) {
 
 	sent := n.of("read data") + n.of("write data")
 	for _, p := range []string{"", "/x", "x/", "x//y", ".", "..", "../x", "x/../y", "x/./y", "x\ny", "x\x00y", "x\x7fy", "x\u200by", "x\xffy", "/"} {
-		wantReason(t, recordCalls(ctx, c, "a/b", p), openbao.ReasonRejected, "path "+p)
-		wantReason(t, recordCalls(ctx, c, p, "x"), openbao.ReasonRejected, "mount "+p)
+		wantReason(t, kvCalls(ctx, c, "a/b", p), openbao.ReasonRejected, "path "+p)
+		wantReason(t, kvCalls(ctx, c, p, "x"), openbao.ReasonRejected, "mount "+p)
 	}
 	for _, mount := range []string{"sys", "auth/token", "identity", "cubbyhole"} {
-		wantReason(t, recordCalls(ctx, c, mount, "x"), openbao.ReasonRejected, "mount "+mount)
+		wantReason(t, kvCalls(ctx, c, mount, "x"), openbao.ReasonRejected, "mount "+mount)
 	}
 	if n.of("read data")+n.of("write data") != sent {
 		t.Error("an invalid path was sent")
@@ -112,7 +113,7 @@ func TestPaths(t *testing.T) {
 func TestPermissionDenied(t *testing.T) {
 	put(t, server.Mount, "denied/x", "v")
 	c, _ := newClient(t, openbao.Auth{Token: tokenWith(t, `path "kv/data/other" { capabilities = ["read"] }`)})
-	errs := recordCalls(t.Context(), c, server.Mount, "denied/x")
+	errs := kvCalls(t.Context(), c, server.Mount, "denied/x")
 	wantReason(t, errs, openbao.ReasonPermissionDenied, "no permission")
 	wantMessages(t, errs, map[string]string{
 		"ReadMetadata":   `cannot read metadata of "kv/denied/x": permission denied: needs read on "kv/metadata/denied/x"`,
@@ -123,7 +124,7 @@ func TestPermissionDenied(t *testing.T) {
 	})
 }
 
-// TestSealed verifies that a sealed server is not reported as a missing record, with and without
+// TestSealed verifies that a sealed server is not reported as a missing KV secret, with and without
 // a token from an earlier call.
 func TestSealed(t *testing.T) {
 	ctx := t.Context()
@@ -134,7 +135,7 @@ func TestSealed(t *testing.T) {
 	seal(t)
 	login, _ := newClient(t, openbao.Auth{AppRole: &openbao.AppRole{RoleID: "r", SecretID: "s"}})
 	for name, c := range map[string]*openbao.Client{"used client": used, "new client": rootClient(t), "login": login} {
-		wantReason(t, recordCalls(ctx, c, server.Mount, "x"), openbao.ReasonSealed, name)
+		wantReason(t, kvCalls(ctx, c, server.Mount, "x"), openbao.ReasonSealed, name)
 		h, err := c.Health(ctx)
 		if err != nil || !h.Sealed || !h.Initialized {
 			t.Errorf("%s: Health(...): want a sealed server, got %+v, %v", name, h, err)

@@ -23,8 +23,8 @@ var (
 // The functions below accept only names that the server does not change. So two names never refer
 // to the same object.
 
-// ValidatePath validates the path of a record in the key-value engine at the mount path.
-func ValidatePath(mount, path string) error {
+// validatePath validates the path of a KV secret in the key-value engine at the mount path.
+func validatePath(mount, path string) error {
 	if err := validateMount(mount); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ type Health struct {
 	Version     string
 	Initialized bool
 	Sealed      bool
-	Standby     bool
 	// TLS is the protocol version, for example "TLS 1.3". It is empty without TLS.
 	TLS string
 }
@@ -35,7 +34,6 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 		Version     string `json:"version"`
 		Initialized *bool  `json:"initialized"`
 		Sealed      bool   `json:"sealed"`
-		Standby     bool   `json:"standby"`
 	}
 	if err := r.decode(resp.body, &h); err != nil {
 		return nil, err
@@ -43,7 +41,7 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 	if h.Initialized == nil {
 		return nil, r.error(ReasonUnreachable, detailNotOpenBao)
 	}
-	return &Health{Version: printable(h.Version), Initialized: *h.Initialized, Sealed: h.Sealed, Standby: h.Standby, TLS: resp.tls}, nil
+	return &Health{Version: printable(h.Version), Initialized: *h.Initialized, Sealed: h.Sealed, TLS: resp.tls}, nil
 }
 
 // LookupToken verifies that the server accepts the credential of the client.

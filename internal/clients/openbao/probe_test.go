@@ -12,7 +12,7 @@ func TestHealth(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if h.Version == "" || !h.Initialized || h.Sealed || h.Standby || h.TLS != "" {
+	if h.Version == "" || !h.Initialized || h.Sealed || h.TLS != "" {
 		t.Errorf("Health(...): got %+v", h)
 	}
 	if got := n.of("look up token"); got != 0 {

@@ -25,17 +25,8 @@ const (
 	opReadMetadata   = "read metadata"
 	opWriteMetadata  = "write metadata"
 	opDeleteMetadata = "delete metadata"
-	opList           = "list records"
-
-	opReadPolicy           = "read policy"
-	opWritePolicy          = "write policy"
-	opDeletePolicy         = "delete policy"
-	opReadKubernetesRole   = "read Kubernetes auth role"
-	opWriteKubernetesRole  = "write Kubernetes auth role"
-	opDeleteKubernetesRole = "delete Kubernetes auth role"
-	opReadAppRole          = "read AppRole role"
-	opWriteAppRole         = "write AppRole role"
-	opDeleteAppRole        = "delete AppRole role"
+	opList           = "list KV secrets"
+	opWriteAppRole   = "write " + string(KindAppRole)
 )
 
 var errTooLarge = errors.New("the response is too large")
@@ -47,11 +38,12 @@ type request struct {
 	// path below /v1/, not escaped.
 	path   string
 	params url.Values
-	body   []byte
+	// body is sent as JSON, unless it is nil.
+	body any
 
-	// mount and record are set for a request about a record, and object for a request about another
-	// object. Errors name them.
-	mount, record, object string
+	// mount and kvPath are set for a request about a KV secret, and object for a request about
+	// another object. Errors name them.
+	mount, kvPath, object string
 	// capability that a policy must grant on the path.
 	capability string
 	// confidential requests have secrets, so errors do not contain the server's message.
@@ -114,7 +106,12 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 	ar := c.api.NewRequest(r.method, "/v1/"+r.path)
 	ar.ClientToken = token
 	ar.Params = r.params
-	ar.BodyBytes = r.body
+	if r.body != nil {
+		var err error
+		if ar.BodyBytes, err = encode(r.body); err != nil {
+			return nil, r.error(ReasonRejected, "a value is not valid JSON")
+		}
+	}
 	client := c.api
 	if r.anonymous {
 		client = c.api.WithNamespace("")

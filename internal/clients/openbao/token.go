@@ -1,6 +1,7 @@
 package openbao
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,15 +61,10 @@ func (a Auth) validate() error {
 }
 
 func (a Auth) mount() string {
-	switch {
-	case a.AppRole != nil && a.AppRole.Mount != "":
-		return a.AppRole.Mount
-	case a.AppRole != nil:
-		return kindAppRole
-	case a.Kubernetes.Mount != "":
-		return a.Kubernetes.Mount
+	if a.AppRole != nil {
+		return cmp.Or(a.AppRole.Mount, methodAppRole)
 	}
-	return kindKubernetes
+	return cmp.Or(a.Kubernetes.Mount, methodKubernetes)
 }
 
 const (
@@ -174,11 +170,7 @@ func (c *Client) login(ctx context.Context) error {
 		}
 		body["role"], body["jwt"] = c.auth.Kubernetes.Role, jwt
 	}
-	r := request{operation: opLogin, path: "auth/" + c.auth.mount() + "/login"}
-	var err error
-	if r.body, err = encode(body); err != nil {
-		return errors.New("cannot encode login")
-	}
+	r := request{operation: opLogin, path: "auth/" + c.auth.mount() + "/login", body: body}
 	a, err := c.authenticate(ctx, r, "")
 	if IsPermissionDenied(err) || IsMountNotFound(err) {
 		s.refused, s.retryAt = err, time.Now().Add(retryDelay)

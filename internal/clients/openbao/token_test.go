@@ -60,7 +60,7 @@ func revokeAll(t *testing.T) {
 	}
 }
 
-// readInParallel reads the same record several times in parallel.
+// readInParallel reads the same KV secret several times in parallel.
 func readInParallel(t *testing.T, c *openbao.Client) {
 	t.Helper()
 	var wg sync.WaitGroup

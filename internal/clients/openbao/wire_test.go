@@ -78,11 +78,13 @@ func TestResponseReasons(t *testing.T) {
 		"mismatch":                     {400, errs("check-and-set parameter did not match the current version"), openbao.ReasonCASMismatch},
 		"mismatch of metadata":         {400, errs("metadata check-and-set parameter does not match the current version"), openbao.ReasonCASMismatch},
 		"mismatch of deleted metadata": {400, errs("metadata_cas must be 0 when creating new metadata"), openbao.ReasonCASMismatch},
-		"upgrade of the engine":        {400, errs("Upgrading from non-versioned to versioned data. This backend will be unavailable for a brief period"), openbao.ReasonUnreachable},
-		"bad request":                  {400, errs("no " + sentinel), openbao.ReasonRejected},
-		"success with invalid data":    {200, `{"data":{"current_version":"` + sentinel + `","data":"` + sentinel + `","version":"` + sentinel + `"}}`, openbao.ReasonUnreachable},
-		"success that is too large":    {200, strings.Repeat(" ", 5<<20) + "{}", openbao.ReasonUnreachable},
-		"error that is too large":      {500, strings.Repeat("x", 5<<20), openbao.ReasonUnreachable},
+		"upgrade of the engine": {400, errs("Upgrading from non-versioned to versioned data. This backend will be unavailable for a brief period"),
+			openbao.ReasonUnreachable},
+		"bad request": {400, errs("no " + sentinel), openbao.ReasonRejected},
+		"success with invalid data": {200, `{"data":{"current_version":"` + sentinel + `","data":"` + sentinel + `","version":"` + sentinel + `"}}`,
+			openbao.ReasonUnreachable},
+		"success that is too large": {200, strings.Repeat(" ", 5<<20) + "{}", openbao.ReasonUnreachable},
+		"error that is too large":   {500, strings.Repeat("x", 5<<20), openbao.ReasonUnreachable},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, n := scripted(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -126,7 +128,7 @@ func TestUnreachable(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := newClient(t, openbao.Auth{Token: sentinel}, mod)
-			errs := recordCalls(t.Context(), c, "kv", "x")
+			errs := kvCalls(t.Context(), c, "kv", "x")
 			_, errs["Health"] = c.Health(t.Context())
 			wantReason(t, errs, openbao.ReasonUnreachable, name)
 			for call, err := range errs {
@@ -141,7 +143,7 @@ func TestUnreachable(t *testing.T) {
 		c := rootClient(t)
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		if _, err := c.ReadMetadata(ctx, "kv", "x"); !openbao.IsUnreachable(err) {
+		if _, err := c.ReadMetadata(ctx, "kv", "x"); openbao.ReasonOf(err) != openbao.ReasonUnreachable {
 			t.Errorf("ReadMetadata(...): want unreachable, got: %v", err)
 		}
 	})
@@ -220,7 +222,7 @@ func TestTLS(t *testing.T) {
 		t.Errorf("Health(...): %+v, %v", h, err)
 	}
 	c, _ = newClient(t, openbao.Auth{Token: "t"}, func(c *openbao.Config) { c.Address = s.URL })
-	if _, err := c.Health(t.Context()); !openbao.IsUnreachable(err) || !strings.Contains(err.Error(), "certificate") {
+	if _, err := c.Health(t.Context()); openbao.ReasonOf(err) != openbao.ReasonUnreachable || !strings.Contains(err.Error(), "certificate") {
 		t.Errorf("Health(...): want an error about the certificate, got: %v", err)
 	}
 }

@@ -30,7 +30,9 @@ type Record struct {
 	Owner          Owner
 	DeletionPolicy string
 	// CredentialVersion is the version of the last password that logged in.
-	CredentialVersion    string
+	CredentialVersion string
+	// CredentialTime is when CredentialVersion was last set to a new version.
+	CredentialTime       time.Time
 	CreatedAt, UpdatedAt time.Time
 	// Abandoned is true if the owner retained all its objects, and none of them exists any more.
 	Abandoned bool
@@ -188,7 +190,7 @@ const factsSQL = `SELECT now(),
 	ORDER BY wanted.n`
 
 const recordsSQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder,
-	deletion_policy, credential_version, created_at, updated_at,
+	deletion_policy, credential_version, credential_time, created_at, updated_at,
 	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
 		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
 			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
@@ -272,7 +274,7 @@ func (s *session) readRecords(ctx context.Context, f *Facts, lock bool) error {
 	records, err := rows(ctx, s, OpRead, f.names.Database, sql, []any{roles, f.names.Database}, func(row pgx.CollectableRow) (*Record, error) {
 		r := &Record{}
 		err := row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
-			&r.Owner.Name, &r.Owner.Holder, &r.DeletionPolicy, &r.CredentialVersion, &r.CreatedAt, &r.UpdatedAt, &r.Abandoned)
+			&r.Owner.Name, &r.Owner.Holder, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.CreatedAt, &r.UpdatedAt, &r.Abandoned)
 		return r, err
 	})
 	if hasCode(err, "42P01", "3F000") {

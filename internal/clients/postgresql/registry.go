@@ -30,6 +30,7 @@ var migrations = []string{
 		holder text NOT NULL,
 		deletion_policy text NOT NULL,
 		credential_version text NOT NULL DEFAULT '',
+		credential_time timestamptz NOT NULL DEFAULT 'epoch',
 		created_at timestamptz NOT NULL DEFAULT now(),
 		updated_at timestamptz NOT NULL DEFAULT now(),
 		PRIMARY KEY (kind, name))`,
@@ -134,6 +135,7 @@ func (s *session) put(ctx context.Context, op Op, r Record) error {
 		ON CONFLICT (kind, name) DO UPDATE SET state = excluded.state, oid = excluded.oid, server_identity = excluded.server_identity,
 			control_plane = excluded.control_plane, owner_uid = excluded.owner_uid, owner_namespace = excluded.owner_namespace,
 			owner_name = excluded.owner_name, holder = excluded.holder, deletion_policy = excluded.deletion_policy, credential_version = excluded.credential_version,
+			credential_time = CASE WHEN excluded.credential_version IN ('', o.credential_version) THEN o.credential_time ELSE now() END,
 			updated_at = now()`,
 		string(r.Kind), r.Name, string(r.State), r.OID, r.ServerIdentity, r.Owner.ControlPlane, r.Owner.UID, r.Owner.Namespace, r.Owner.Name, r.Owner.Holder,
 		r.DeletionPolicy, r.CredentialVersion)

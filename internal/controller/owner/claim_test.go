@@ -131,7 +131,8 @@ func TestOfClaim(t *testing.T) {
 		"Claim":   {reason: "The claim owns it.", composite: composite(), claim: claim(), want: want{id: ours}},
 		"Deleted": {reason: "The claim owns it until it is deleted.", composite: composite(), claim: claim(deleted), want: want{id: ours}},
 		"Gone":    {reason: "The claim does not exist.", composite: composite(), want: want{err: cmpopts.AnyError}},
-		"NotBack": {reason: "The claim was recreated and has another composite.", composite: composite(), claim: claim(refersBack("XTenant", "orders-y")), want: want{err: cmpopts.AnyError}},
+		"NotBack": {reason: "The claim was recreated and has another composite.", composite: composite(), claim: claim(refersBack("XTenant", "orders-y")),
+			want: want{err: cmpopts.AnyError}},
 		"OtherKind": {
 			reason: "The claim refers to a composite of another kind.", composite: composite(), claim: claim(refersBack("XThing", "orders-x")),
 			want: want{err: cmpopts.AnyError},
@@ -171,7 +172,8 @@ func TestOfClaim(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			id, err := NewResolver(cluster(map[string]*unstructured.Unstructured{"XTenant": tc.composite, "Tenant": tc.claim})).Of(t.Context(), composed("composite"), gvk)
+			id, err := NewResolver(cluster(map[string]*unstructured.Unstructured{"XTenant": tc.composite, "Tenant": tc.claim})).Of(t.Context(),
+				composed("composite"), gvk)
 			if diff := cmp.Diff(tc.want, want{id, err}, cmp.AllowUnexported(want{}), cmpopts.EquateErrors()); diff != "" {
 				t.Errorf("\n%s\nOf(...): -want, +got:\n%s", tc.reason, diff)
 			}
@@ -214,19 +216,25 @@ func TestAliveWithClaim(t *testing.T) {
 		noClaims  bool
 		want      bool
 	}{
-		"Alive":              {reason: "The composite creates the object again.", object: composed("composite"), composite: composite(), claim: claim(), want: true},
-		"CompositeGone":      {reason: "The claim recreates the composite.", object: composed("composite"), claim: claim(), want: true},
-		"CompositeDeleted":   {reason: "The claim recreates the composite after its deletion.", object: composed("composite"), composite: composite(deleted), claim: claim(), want: true},
+		"Alive":         {reason: "The composite creates the object again.", object: composed("composite"), composite: composite(), claim: claim(), want: true},
+		"CompositeGone": {reason: "The claim recreates the composite.", object: composed("composite"), claim: claim(), want: true},
+		"CompositeDeleted": {reason: "The claim recreates the composite after its deletion.", object: composed("composite"), composite: composite(deleted),
+			claim: claim(), want: true},
 		"CompositeRecreated": {reason: "The claim has recreated the composite.", object: composed("earlier"), composite: composite(), claim: claim(), want: true},
 		"ClaimDeleted":       {reason: "The claim is being deleted.", object: composed("composite"), composite: composite(deleted), claim: claim(deleted)},
 		"ClaimGone":          {reason: "The claim does not exist.", object: composed("composite")},
-		"ClaimRecreated":     {reason: "The recreated claim has its own composite.", object: composed("composite"), claim: claim(created(2), refersBack("XTenant", "orders-y"))},
-		"ClaimWithout":       {reason: "The recreated claim has no composite yet.", object: composed("composite"), claim: claim(created(2), forgets)},
-		"ClaimTookOver":      {reason: "The recreated claim refers to the previous composite.", object: composed("composite"), composite: composite(deleted), claim: claim(created(2)), want: true},
-		"Replaced":           {reason: "The claim was replaced and has another composite, which creates the object again.", object: composed("composite"), composite: composite(deleted), claim: claim(refersBack("XTenant", "orders-y")), want: true},
-		"ReplacedNow":        {reason: "The claim was replaced and will get another composite.", object: composed("composite"), claim: claim(forgets), want: true},
-		"AllOfOneSecond":     {reason: "Timestamps have whole seconds. In doubt nothing is deleted.", object: composed("composite"), claim: claim(created(1), forgets), want: true},
-		"NoLabel":            {reason: "The object has no label with a claim.", object: composed("composite", func(o *unstructured.Unstructured) { o.SetLabels(nil) }), claim: claim()},
+		"ClaimRecreated": {reason: "The recreated claim has its own composite.", object: composed("composite"),
+			claim: claim(created(2), refersBack("XTenant", "orders-y"))},
+		"ClaimWithout": {reason: "The recreated claim has no composite yet.", object: composed("composite"), claim: claim(created(2), forgets)},
+		"ClaimTookOver": {reason: "The recreated claim refers to the previous composite.", object: composed("composite"), composite: composite(deleted),
+			claim: claim(created(2)), want: true},
+		"Replaced": {reason: "The claim was replaced and has another composite, which creates the object again.", object: composed("composite"),
+			composite: composite(deleted), claim: claim(refersBack("XTenant", "orders-y")), want: true},
+		"ReplacedNow": {reason: "The claim was replaced and will get another composite.", object: composed("composite"), claim: claim(forgets), want: true},
+		"AllOfOneSecond": {reason: "Timestamps have whole seconds. In doubt nothing is deleted.", object: composed("composite"),
+			claim: claim(created(1), forgets), want: true},
+		"NoLabel": {reason: "The object has no label with a claim.",
+			object: composed("composite", func(o *unstructured.Unstructured) { o.SetLabels(nil) }), claim: claim()},
 		"ClaimsAreNotServed": {reason: "The kind of the claim does not exist.", object: composed("composite"), noClaims: true},
 	}
 	for name, tc := range cases {

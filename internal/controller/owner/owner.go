@@ -10,10 +10,7 @@ package owner
 import (
 	"context"
 	"fmt"
-	"maps"
 	"strings"
-	"sync"
-	"time"
 
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -21,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
@@ -43,28 +41,18 @@ func (i Identity) String() string { return fmt.Sprintf("%s/%s (%s)", i.Namespace
 // composites, because such a composite can get another claim.
 type Resolver struct {
 	live client.Reader
-
-	mu   sync.Mutex
-	seen map[key]*identity
+	seen *lru.Cache
 }
 
-// unused is how long an unused entry stays in the cache. Forget is not enough, because not every
-// deletion passes through a controller.
-const unused = 24 * time.Hour
-
-// identity is a cache entry with the time of its last use.
-type identity struct {
-	Identity
-
-	used time.Time
-}
+// cacheSize limits the cache of a Resolver, which also has entries of deleted objects.
+const cacheSize = 20_000
 
 // key is the object and the controller that was verified for it.
 type key struct{ object, controller types.UID }
 
 // NewResolver returns a Resolver. The reader must not use a cache.
 func NewResolver(live client.Reader) *Resolver {
-	return &Resolver{live: live, seen: map[key]*identity{}}
+	return &Resolver{live: live, seen: lru.New(cacheSize)}
 }
 
 // Of returns the owner of an object of a kind.
@@ -80,7 +68,8 @@ func (r *Resolver) Of(ctx context.Context, o client.Object, gvk schema.GroupVers
 	}
 
 	k := key{object: o.GetUID(), controller: ref.UID}
-	if id, ok := r.recall(k); ok {
+	cached, _ := r.seen.Get(k)
+	if id, ok := cached.(Identity); ok {
 		return id, nil
 	}
 
@@ -92,27 +81,8 @@ func (r *Resolver) Of(ctx context.Context, o client.Object, gvk schema.GroupVers
 	if err != nil || c.GetNamespace() == "" {
 		return id, err
 	}
-	r.remember(k, id)
+	r.seen.Add(k, id)
 	return id, nil
-}
-
-func (r *Resolver) recall(k key) (Identity, bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	id, ok := r.seen[k]
-	if !ok {
-		return Identity{}, false
-	}
-	id.used = time.Now()
-	return id.Identity, true
-}
-
-func (r *Resolver) remember(k key, id Identity) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	now := time.Now()
-	maps.DeleteFunc(r.seen, func(_ key, old *identity) bool { return now.Sub(old.used) > unused })
-	r.seen[k] = &identity{Identity: id, used: now}
 }
 
 // Composite returns the composite that controls an object, or nil if the object has no controller.
@@ -139,17 +109,6 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 		return nil, fmt.Errorf("the controlling %s %q does not compose this object: remove the owner reference", ref.Kind, ref.Name)
 	}
 	return c, nil
-}
-
-// Forget removes a deleted object from the cache.
-func (r *Resolver) Forget(o client.Object) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for k := range r.seen {
-		if k.object == o.GetUID() {
-			delete(r.seen, k)
-		}
-	}
 }
 
 // Alive reports whether Crossplane will create the object again after its deletion, because its

@@ -206,7 +206,7 @@ func TestOf(t *testing.T) {
 	}
 }
 
-// TestCache verifies that an owner is cached for one object and controller until Forget, and that
+// TestCache verifies that an owner is cached for one object and controller, and that
 // errors are not cached.
 func TestCache(t *testing.T) {
 	reads := 0
@@ -226,12 +226,9 @@ func TestCache(t *testing.T) {
 	ask("cached", thing("tenant"), 0, true)
 	ask("another controller", thing("other"), 1, false)
 	ask("no controller", thing(""), 0, true)
-	r.Forget(thing("tenant"))
-	ask("forgotten", thing("tenant"), 2, true)
 	other := thing("tenant")
 	other.SetUID("another thing")
 	ask("another object", other, 2, true)
-	r.Forget(other)
 	ask("still cached", thing("tenant"), 0, true)
 }
 
@@ -292,14 +289,15 @@ func TestAlive(t *testing.T) {
 		err       error
 		want      want
 	}{
-		"Itself":      {reason: "No composite creates the object again.", object: thing("")},
-		"Alive":       {reason: "The composite creates the object again.", object: thing("tenant"), composite: tenant(), want: want{alive: true}},
-		"Terminating": {reason: "The composite is being deleted.", object: thing("tenant"), composite: tenant(func(o *unstructured.Unstructured) { o.SetDeletionTimestamp(&deleted) })},
-		"Gone":        {reason: "The composite does not exist.", object: thing("tenant")},
-		"KindGone":    {reason: "The kind of the composite does not exist.", object: thing("tenant"), err: &apimeta.NoKindMatchError{}},
-		"Ending":      {reason: "The namespace is being deleted.", object: thing("tenant"), composite: tenant(), ending: &deleted},
-		"Replaced":    {reason: "Another composite has the same name.", object: thing("earlier"), composite: tenant()},
-		"CannotGet":   {reason: "The API server does not answer.", object: thing("tenant"), err: errBoom, want: want{err: errBoom}},
+		"Itself": {reason: "No composite creates the object again.", object: thing("")},
+		"Alive":  {reason: "The composite creates the object again.", object: thing("tenant"), composite: tenant(), want: want{alive: true}},
+		"Terminating": {reason: "The composite is being deleted.", object: thing("tenant"),
+			composite: tenant(func(o *unstructured.Unstructured) { o.SetDeletionTimestamp(&deleted) })},
+		"Gone":      {reason: "The composite does not exist.", object: thing("tenant")},
+		"KindGone":  {reason: "The kind of the composite does not exist.", object: thing("tenant"), err: &apimeta.NoKindMatchError{}},
+		"Ending":    {reason: "The namespace is being deleted.", object: thing("tenant"), composite: tenant(), ending: &deleted},
+		"Replaced":  {reason: "Another composite has the same name.", object: thing("earlier"), composite: tenant()},
+		"CannotGet": {reason: "The API server does not answer.", object: thing("tenant"), err: errBoom, want: want{err: errBoom}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -309,19 +307,5 @@ func TestAlive(t *testing.T) {
 				t.Errorf("\n%s\nAlive(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
-	}
-}
-
-// TestUnusedIdentities verifies that unused entries are removed from the cache.
-func TestUnusedIdentities(t *testing.T) {
-	reads := 0
-	r := NewResolver(api(tenant(refers(current, nil)), nil, nil, &reads))
-	r.seen[key{object: "gone"}] = &identity{used: time.Now().Add(-unused - time.Second)}
-	r.seen[key{object: "used"}] = &identity{used: time.Now().Add(time.Minute - unused)}
-	if _, err := r.Of(t.Context(), thing("tenant"), gvk); err != nil {
-		t.Fatal(err)
-	}
-	if _, there := r.seen[key{object: "gone"}]; there || len(r.seen) != 2 {
-		t.Errorf("want the used and the new identity, got %v", r.seen)
 	}
 }

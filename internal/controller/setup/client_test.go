@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 )
 
@@ -186,7 +187,7 @@ func TestNewClientStatusWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.Spec.ForProvider.Path = "never written"
-	o.Status.AtProvider = v1alpha1.BaoSecretObservation{Version: 2}
+	o.Status.AtProvider = v1alpha1.BaoSecretObservation{KVVersion: commonv1alpha1.KVVersion{Version: 2}}
 	want := *o.Status.DeepCopy()
 	if err := c.Status().Update(ctx, o); err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 
 // TestReport verifies that a warning event is sent once for each reason.
 func TestReport(t *testing.T) {
-	const kind xpv2.ConditionType = "RecordReady"
+	const kind xpv2.ConditionType = "KVSecretReady"
 	bad := func(r xpv2.ConditionReason, m string) xpv2.Condition {
 		return Condition(kind, corev1.ConditionFalse, r, m)
 	}

@@ -78,7 +78,8 @@ func roleMarkers(backend string) map[string][]string {
 			"+kubebuilder:validation:MinLength=1",
 			"+kubebuilder:validation:MaxLength=128",
 			`+kubebuilder:validation:XValidation:rule="self == oldSelf",message="backend is immutable"`,
-			`+kubebuilder:validation:XValidation:rule="self.split('/').all(s, s.size() > 0 && s != '.' && s != '..')",message="backend must not have empty, . or .. segments, nor a leading or trailing slash"`,
+			`+kubebuilder:validation:XValidation:rule="self.split('/').all(s, s.size() > 0 && s != '.' && s != '..')",` +
+				`message="backend must not have empty, . or .. segments, nor a leading or trailing slash"`,
 		},
 		"role_id":                          {"+kubebuilder:validation:MaxLength=512", "+kubebuilder:validation:Pattern=`^[^[:space:]](.*[^[:space:]])?$`"},
 		"audience":                         {"+kubebuilder:validation:MaxLength=253"},
@@ -88,7 +89,8 @@ func roleMarkers(backend string) map[string][]string {
 		"secret_id_bound_cidrs":            list(49, cidr),
 		"token_bound_cidrs":                list(49, ipOrCIDR),
 		"token_policies": list(512, "^[^A-Z,[:space:]]+$",
-			`+kubebuilder:validation:XValidation:rule="self.all(p, p != 'root' && !p.startsWith('terdut-owner:'))",message="token policies must not be root or begin with terdut-owner:"`),
+			`+kubebuilder:validation:XValidation:rule="self.all(p, p != 'root' && !p.startsWith('terdut-owner:'))",`+
+				`message="token policies must not be root or begin with terdut-owner:"`),
 		"token_type": {"+kubebuilder:validation:Enum=default;service;batch"},
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
 	"github.com/hashicorp/terraform-plugin-framework/provider"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
+	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 )
@@ -18,18 +19,25 @@ import (
 // API is the part of the OpenBao client that the resources use. openbao.IsNotFound reports whether
 // an object does not exist.
 type API interface {
-	ReadPolicy(ctx context.Context, name string) (string, error)
-	WritePolicy(ctx context.Context, name, policy string) error
-	DeletePolicy(ctx context.Context, name string) error
-
-	ReadKubernetesAuthRole(ctx context.Context, mount, name string) (*openbao.KubernetesAuthRole, error)
-	WriteKubernetesAuthRole(ctx context.Context, mount, name string, role openbao.KubernetesAuthRole) error
-	DeleteKubernetesAuthRole(ctx context.Context, mount, name string) error
-
-	ReadAppRoleRole(ctx context.Context, mount, name string) (*openbao.AppRoleRole, error)
-	WriteAppRoleRole(ctx context.Context, mount, name string, role openbao.AppRoleRole) error
-	DeleteAppRoleRole(ctx context.Context, mount, name string) error
+	ReadObject(ctx context.Context, o openbao.Object) (openbao.Settings, error)
+	WriteObject(ctx context.Context, o openbao.Object, s openbao.Settings) error
+	DeleteObject(ctx context.Context, o openbao.Object) error
 }
+
+type definition struct {
+	kind   openbao.Kind
+	schema func() schema.Schema
+}
+
+// definitions of the resources by type name.
+var definitions = map[string]definition{
+	"openbao_policy":               {openbao.KindPolicy, policySchema},
+	"openbao_kubernetes_auth_role": {openbao.KindKubernetesRole, kubernetesRoleSchema},
+	"openbao_approle_role":         {openbao.KindAppRole, appRoleSchema},
+}
+
+// KindOf returns the kind of the objects that a resource manages.
+func KindOf(typeName string) openbao.Kind { return definitions[typeName].kind }
 
 // New returns a provider that uses the API. Without an API, only the schemas can be used.
 func New(api API) provider.Provider { return &baoProvider{api: api} }
@@ -53,11 +61,9 @@ func (p *baoProvider) DataSources(context.Context) []func() datasource.DataSourc
 
 // Resources implements provider.Provider.
 func (p *baoProvider) Resources(context.Context) []func() resource.Resource {
-	return []func() resource.Resource{
-		func() resource.Resource { return &crud[policy, *policy]{"_policy", policySchema, p.api} },
-		func() resource.Resource {
-			return &crud[kubernetesRole, *kubernetesRole]{"_kubernetes_auth_role", kubernetesRoleSchema, p.api}
-		},
-		func() resource.Resource { return &crud[appRole, *appRole]{"_approle_role", appRoleSchema, p.api} },
+	resources := make([]func() resource.Resource, 0, len(definitions))
+	for name, d := range definitions {
+		resources = append(resources, func() resource.Resource { return &objectResource{definition: d, typeName: name, api: p.api} })
 	}
+	return resources
 }

@@ -491,8 +491,8 @@ spec:
                 description: Database is the name of the database.
                 type: string
               deletionPolicy:
-                description: DeletionPolicy that applies if this object is deleted
-                  now.
+                description: DeletionPolicy is Delete if deleting this object now
+                  could delete any of its data.
                 enum:
                 - Retain
                 - Delete

@@ -125,7 +125,8 @@ func TestAdoption(t *testing.T) {
 	}
 
 	p = newProvider(t, &accessv1alpha1.Policy{}, func(pc *v1alpha1.ClusterProviderConfig) {
-		pc.Spec.Adoptions = []v1alpha1.Adoption{{Path: path, AdoptionTarget: commonv1alpha1.AdoptionTarget{From: commonv1alpha1.AdoptionFromUnregistered, To: "shop/orders"}}}
+		pc.Spec.Adoptions = []v1alpha1.Adoption{{Path: path,
+			AdoptionTarget: commonv1alpha1.AdoptionTarget{From: commonv1alpha1.AdoptionFromUnregistered, To: "shop/orders"}}}
 	})
 	p.reconcileIdle(t, mg)
 	assertReady(t, mg, xpv2.ReasonAvailable)

@@ -79,27 +79,27 @@ var problems = []struct {
 	},
 
 	{
-		name: "sealed OpenBao", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonSealed, Operation: "read data"},
+		name: "sealed OpenBao", part: "credential", condition: "KVSecretReady", err: &openbao.Error{Reason: openbao.ReasonSealed, Operation: "read data"},
 		want: "BaoSecret Sealed None: bao operator unseal",
 	},
 	{
-		name: "missing capability", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonPermissionDenied,
+		name: "missing capability", part: "credential", condition: "KVSecretReady", err: &openbao.Error{Reason: openbao.ReasonPermissionDenied,
 			Operation: "write data", Capability: "update", APIPath: "kv/data/x"}, want: "BaoSecret PermissionDenied None: correct the credentials or the policy",
 	},
 	{
-		name: "OpenBao does not answer", part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonUnreachable,
+		name: "OpenBao does not answer", part: "credential", condition: "KVSecretReady", err: &openbao.Error{Reason: openbao.ReasonUnreachable,
 			Operation: "read data"}, want: "BaoSecret Unreachable None: fix the cause in the message",
 	},
 	{
-		name: "missing engine", creating: true, part: "credential", condition: "RecordReady", err: &openbao.Error{Reason: openbao.ReasonMountNotFound,
+		name: "missing engine", creating: true, part: "credential", condition: "KVSecretReady", err: &openbao.Error{Reason: openbao.ReasonMountNotFound,
 			Operation: "read metadata"}, want: "BaoSecret MountNotFound Failing: enable it",
 	},
 	{
-		name: "lost password", part: "credential", condition: "RecordReady", reason: "DataLost", message: "record disappeared",
+		name: "lost password", part: "credential", condition: "KVSecretReady", reason: "DataLost", message: "record disappeared",
 		want: "BaoSecret DataLost None: follow the runbook",
 	},
 	{
-		name: "retained record", creating: true, part: "credential", condition: "RecordReady", reason: "Conflict", message: "record belongs to shop/orders",
+		name: "retained record", creating: true, part: "credential", condition: "KVSecretReady", reason: "Conflict", message: "record belongs to shop/orders",
 		want: "BaoSecret Conflict Failing: kubectl terdut adopt -n shop tenant/",
 	},
 

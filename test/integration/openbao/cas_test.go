@@ -18,7 +18,7 @@ func TestGoneVersions(t *testing.T) {
 	} {
 		t.Run(how, func(t *testing.T) {
 			path, p := "gone/"+how, newProvider(t)
-			s := record(t, path)
+			s := kvSecret(t, path)
 			p.apply(t, s)
 			p.reconcileReady(t, s)
 			admin(t, call[0], call[1]+path, `{"versions":[1]}`)
@@ -39,7 +39,7 @@ func TestGoneVersions(t *testing.T) {
 	}
 }
 
-// TestForeignGoneVersions verifies that a record of another client is a conflict, even if its
+// TestForeignGoneVersions verifies that a KV secret of another client is a conflict, even if its
 // version was deleted.
 func TestForeignGoneVersions(t *testing.T) {
 	for how, call := range map[string][2]string{
@@ -49,7 +49,7 @@ func TestForeignGoneVersions(t *testing.T) {
 		path, p := "foreign-gone/"+how, newProvider(t)
 		put(t, path, `{"theirs":1}`)
 		admin(t, call[0], call[1]+path, `{"versions":[1]}`)
-		s := record(t, path)
+		s := kvSecret(t, path)
 		p.apply(t, s)
 		p.assertIdle(t, s, v1alpha1.ReasonConflict, read(t, path))
 	}
@@ -59,7 +59,7 @@ func TestForeignGoneVersions(t *testing.T) {
 func TestCASRequired(t *testing.T) {
 	path, p := "strict", newProvider(t)
 	admin(t, http.MethodPost, "kv/metadata/"+path+"-other", `{"cas_required":true}`)
-	s := record(t, path+"-other")
+	s := kvSecret(t, path+"-other")
 	p.apply(t, s)
 	// Metadata without an owner is a conflict.
 	p.assertIdle(t, s, v1alpha1.ReasonConflict, read(t, path+"-other"))
@@ -72,7 +72,7 @@ func TestCASRequired(t *testing.T) {
 		t.Fatal(err)
 	}
 	mount := "kv-strict"
-	s = record(t, path, func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.Mount = &mount })
+	s = kvSecret(t, path, func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.Mount = &mount })
 	p.apply(t, s)
 	p.reconcileTimes(t, s, 2)
 	assertReady(t, s, xpv2.ReasonAvailable)
@@ -93,7 +93,7 @@ func TestCASRequired(t *testing.T) {
 // that the provider still makes its change.
 func TestSecondWriter(t *testing.T) {
 	path, p := "second-writer", newProvider(t)
-	s := record(t, path)
+	s := kvSecret(t, path)
 	p.apply(t, s)
 	was := p.reconcileReady(t, s)
 	user := "another"
@@ -107,7 +107,8 @@ func TestSecondWriter(t *testing.T) {
 	}
 	p.reconcileTimes(t, s, 2)
 	now := read(t, path)
-	if now.Version != 3 || now.Data["user"] != `"another"` || now.Data["theirs"] != "1.5" && now.Data["theirs"] != "1.50" || now.Data["password"] != was.Data["password"] {
+	if now.Version != 3 || now.Data["user"] != `"another"` || now.Data["theirs"] != "1.5" && now.Data["theirs"] != "1.50" ||
+		now.Data["password"] != was.Data["password"] {
 		t.Errorf("version is %d with %d keys, or a change is lost", now.Version, len(now.Data))
 	}
 
@@ -122,7 +123,7 @@ func TestSecondWriter(t *testing.T) {
 	if _, err := p.reconcile(t.Context(), s); err == nil {
 		t.Error("want an error")
 	}
-	if got := s.GetCondition(v1alpha1.TypeRecordReady).Reason; got != v1alpha1.ReasonCASMismatch {
+	if got := s.GetCondition(v1alpha1.TypeKVSecretReady).Reason; got != v1alpha1.ReasonCASMismatch {
 		t.Errorf("reason is %s, want CASMismatch", got)
 	}
 	p.transport.before = nil

@@ -29,7 +29,7 @@ func TestSharedLogin(t *testing.T) {
 	p := newProvider(t, pc, secret)
 	var all []*v1alpha1.BaoSecret
 	for i := range objects {
-		s := record(t, fmt.Sprintf("shared/%d", i), func(s *v1alpha1.BaoSecret) {
+		s := kvSecret(t, fmt.Sprintf("shared/%d", i), func(s *v1alpha1.BaoSecret) {
 			s.Name, s.Spec.ProviderConfigReference.Name = fmt.Sprint("orders-", i), pc.Name
 		})
 		p.apply(t, s)
@@ -107,7 +107,7 @@ func TestDenial(t *testing.T) {
 	pc, secret := appRoleOf(t, "denied", map[string]any{"token_ttl": "1h"})
 	p := newProvider(t, pc, secret)
 	mount := "not-allowed"
-	s := record(t, "x", func(s *v1alpha1.BaoSecret) {
+	s := kvSecret(t, "x", func(s *v1alpha1.BaoSecret) {
 		s.Spec.ProviderConfigReference.Name, s.Spec.ForProvider.Mount = pc.Name, &mount
 	})
 	p.apply(t, s)
@@ -125,7 +125,7 @@ func TestDenial(t *testing.T) {
 	if n > 2 {
 		t.Errorf("%d logins after 30 denied requests, want at most 2", n)
 	}
-	if c := s.GetCondition(v1alpha1.TypeRecordReady); c.Reason != v1alpha1.ReasonPermissionDenied || !strings.Contains(c.Message, `"not-allowed/`) {
+	if c := s.GetCondition(v1alpha1.TypeKVSecretReady); c.Reason != v1alpha1.ReasonPermissionDenied || !strings.Contains(c.Message, `"not-allowed/`) {
 		t.Errorf("reason is %s with message: %s", c.Reason, c.Message)
 	}
 }

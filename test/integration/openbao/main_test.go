@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	// bao is shared by all tests. Each test uses its own records.
+	// bao is shared by all tests. Each test uses its own KV secrets.
 	bao *server.Server
 	// token has the policy of package/install/openbao-policy.hcl, but for all paths.
 	token string
@@ -97,28 +97,28 @@ func admin(t *testing.T, method, path, body string) map[string]json.RawMessage {
 	return a.Data
 }
 
-// put writes a new version of a record as the administrator.
+// put writes a new version of a KV secret as the administrator.
 func put(t *testing.T, path, data string) {
 	t.Helper()
 	admin(t, http.MethodPost, "kv/data/"+path, `{"data":`+data+`}`)
 }
 
-// A storedRecord is a record on the server.
-type storedRecord struct {
+// A storedKVSecret is a KV secret on the server.
+type storedKVSecret struct {
 	Version int
 	Custom  map[string]string
 	// Data has the JSON values of the current version. It must not be printed.
 	Data map[string]string
 }
 
-// read returns a record, or nil if it does not exist.
-func read(t *testing.T, path string) *storedRecord {
+// read returns a KV secret, or nil if it does not exist.
+func read(t *testing.T, path string) *storedKVSecret {
 	t.Helper()
 	m := admin(t, http.MethodGet, "kv/metadata/"+path, "")
 	if m == nil {
 		return nil
 	}
-	f := &storedRecord{Data: map[string]string{}}
+	f := &storedKVSecret{Data: map[string]string{}}
 	if json.Unmarshal(m["current_version"], &f.Version) != nil || json.Unmarshal(m["custom_metadata"], &f.Custom) != nil {
 		t.Fatalf("cannot decode the metadata of %s", path)
 	}
@@ -132,25 +132,25 @@ func read(t *testing.T, path string) *storedRecord {
 	return f
 }
 
-// assertUnchanged fails if a record has changed.
-func assertUnchanged(t *testing.T, path string, was *storedRecord) {
+// assertUnchanged fails if a KV secret has changed.
+func assertUnchanged(t *testing.T, path string, was *storedKVSecret) {
 	t.Helper()
 	now := read(t, path)
 	if now == nil || was == nil {
-		t.Fatalf("record %s does not exist", path)
+		t.Fatalf("KV secret %s does not exist", path)
 	}
 	if now.Version != was.Version {
-		t.Errorf("version of record %s is %d, was %d", path, now.Version, was.Version)
+		t.Errorf("version of KV secret %s is %d, was %d", path, now.Version, was.Version)
 	}
 	if !maps.Equal(was.Custom, now.Custom) {
-		t.Errorf("custom metadata of record %s is %v, was %v", path, now.Custom, was.Custom)
+		t.Errorf("custom metadata of KV secret %s is %v, was %v", path, now.Custom, was.Custom)
 	}
 	for k := range was.Data {
 		if now.Data[k] != was.Data[k] {
-			t.Errorf("key %q of record %s has changed", k, path)
+			t.Errorf("key %q of KV secret %s has changed", k, path)
 		}
 	}
 	if len(now.Data) != len(was.Data) {
-		t.Errorf("record %s has %d keys, had %d", path, len(now.Data), len(was.Data))
+		t.Errorf("KV secret %s has %d keys, had %d", path, len(now.Data), len(was.Data))
 	}
 }

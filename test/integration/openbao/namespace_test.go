@@ -18,7 +18,7 @@ import (
 )
 
 // TestNamespacePolicy verifies that the documented policy and role let the ServiceAccount default
-// of each namespace read the records of this namespace, and nothing else.
+// of each namespace read the KV secrets of this namespace, and nothing else.
 func TestNamespacePolicy(t *testing.T) {
 	const auth, role = "kubernetes", "terdut-namespace"
 	root := bao.Root()
@@ -66,20 +66,20 @@ func TestNamespacePolicy(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, owner := range namespaces {
-			for _, record := range []string{"tenants/" + owner + "/orders", "contracts/" + owner + "/smtp/web"} {
+			for _, kvSecret := range []string{"tenants/" + owner + "/orders", "contracts/" + owner + "/smtp/web"} {
 				want := http.StatusForbidden
 				if reader == owner {
 					want = http.StatusOK
 				}
-				for _, path := range []string{"kv/data/" + record, "kv/metadata/" + record} {
+				for _, path := range []string{"kv/data/" + kvSecret, "kv/metadata/" + kvSecret} {
 					_, err := c.Logical().ReadWithContext(t.Context(), path)
 					if got := status(err); got != want {
 						t.Errorf("namespace %s reads %s: got status %d, want %d", reader, path, got, want)
 					}
 				}
-				_, err := c.Logical().WriteWithContext(t.Context(), "kv/data/"+record, map[string]any{"data": map[string]any{}})
+				_, err := c.Logical().WriteWithContext(t.Context(), "kv/data/"+kvSecret, map[string]any{"data": map[string]any{}})
 				if got := status(err); got != http.StatusForbidden {
-					t.Errorf("namespace %s writes %s: got status %d", reader, record, got)
+					t.Errorf("namespace %s writes %s: got status %d", reader, kvSecret, got)
 				}
 			}
 		}
@@ -103,7 +103,8 @@ func accountToken(namespace, name, audience string) string {
 	part := func(format string, args ...any) string {
 		return base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, format, args...))
 	}
-	claims := part(`{"aud": [%q], "sub": "system:serviceaccount:%s:%s", "kubernetes.io": {"namespace": %[2]q, "serviceaccount": {"name": %[3]q, "uid": "%[2]s/%[3]s"}}}`,
+	claims := part(`{"aud": [%q], "sub": "system:serviceaccount:%s:%s", `+
+		`"kubernetes.io": {"namespace": %[2]q, "serviceaccount": {"name": %[3]q, "uid": "%[2]s/%[3]s"}}}`,
 		audience, namespace, name)
 	return strings.Join([]string{part(`{"alg": "RS256"}`), claims, part("x")}, ".")
 }

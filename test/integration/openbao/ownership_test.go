@@ -14,7 +14,7 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 )
 
-// setCustom replaces the custom metadata of a record.
+// setCustom replaces the custom metadata of a KV secret.
 func setCustom(t *testing.T, path string, tags map[string]string) {
 	t.Helper()
 	b, err := json.Marshal(map[string]any{"custom_metadata": tags})
@@ -31,8 +31,9 @@ func without(custom map[string]string, key string) map[string]string {
 	return custom
 }
 
-// TestUnmanagedSecret verifies that a record of another client is not changed until an administrator
-// allows its adoption. Then its password, its other keys and its custom metadata stay.
+// TestUnmanagedSecret verifies that a KV secret of another client is not changed until an
+// administrator allows its adoption. Then its password, its other keys and its custom metadata
+// stay.
 func TestUnmanagedSecret(t *testing.T) {
 	for name, tags := range map[string]map[string]string{"plain": nil, "tagged": {"team": "x"}} {
 		t.Run(name, func(t *testing.T) {
@@ -42,8 +43,8 @@ func TestUnmanagedSecret(t *testing.T) {
 				setCustom(t, path, tags)
 			}
 			was := read(t, path)
-			// The trigger must not change the password of an adopted record.
-			s := record(t, path, func(s *v1alpha1.BaoSecret) { trigger(s, "now") })
+			// The trigger must not change the password of an adopted KV secret.
+			s := kvSecret(t, path, func(s *v1alpha1.BaoSecret) { trigger(s, "now") })
 			p.apply(t, s)
 			p.assertIdle(t, s, v1alpha1.ReasonConflict, was)
 			for _, other := range []v1alpha1.Adoption{
@@ -76,11 +77,11 @@ func TestUnmanagedSecret(t *testing.T) {
 	}
 }
 
-// TestUnmanagedMetadata verifies that custom metadata of other clients stays, and that a record without
-// space for the provider's metadata is not adopted.
+// TestUnmanagedMetadata verifies that custom metadata of other clients stays, and that a KV secret
+// without space for the provider's metadata is not adopted.
 func TestUnmanagedMetadata(t *testing.T) {
 	path, p := "others-tags", newProvider(t)
-	s := record(t, path)
+	s := kvSecret(t, path)
 	p.apply(t, s)
 	tags := p.reconcileReady(t, s).Custom
 	tags["team"] = "x"
@@ -98,7 +99,7 @@ func TestUnmanagedMetadata(t *testing.T) {
 	put(t, path, `{"password":"in use"}`)
 	setCustom(t, path, full)
 	was := read(t, path)
-	s = record(t, path)
+	s = kvSecret(t, path)
 	p.apply(t, s)
 	p.adopt(t, adoption(path, commonv1alpha1.AdoptionFromUnregistered, false))
 	_, err := p.reconcile(t.Context(), s)
@@ -108,10 +109,10 @@ func TestUnmanagedMetadata(t *testing.T) {
 	assertUnchanged(t, path, was)
 }
 
-// TestTwoControlPlanes verifies that a record of another control plane is a conflict.
+// TestTwoControlPlanes verifies that a KV secret of another control plane is a conflict.
 func TestTwoControlPlanes(t *testing.T) {
 	path, here := "two-planes", newProvider(t)
-	s := record(t, path)
+	s := kvSecret(t, path)
 	here.apply(t, s)
 	was := here.reconcileReady(t, s)
 	setCustom(t, path, func() map[string]string {
@@ -127,13 +128,13 @@ func TestTwoControlPlanes(t *testing.T) {
 	assertUnchanged(t, path, was)
 }
 
-// TestDelete verifies that Delete removes a record with all versions, and that Retain keeps all
+// TestDelete verifies that Delete removes a KV secret with all versions, and that Retain keeps all
 // of them.
 func TestDelete(t *testing.T) {
 	for _, policy := range []commonv1alpha1.DeletionPolicy{commonv1alpha1.DeletionRetain, "", commonv1alpha1.DeletionDelete} {
 		t.Run("policy "+string(policy), func(t *testing.T) {
 			path, p := "delete/policy-"+string(policy)+"-", newProvider(t)
-			s := record(t, path)
+			s := kvSecret(t, path)
 			p.apply(t, s)
 			p.reconcileReady(t, s)
 			for _, to := range []string{"one", "two"} {
@@ -158,17 +159,17 @@ func TestDelete(t *testing.T) {
 			version1 := string(admin(t, http.MethodGet, "kv/data/"+path+"?version=1", "")["data"])
 			if policy == commonv1alpha1.DeletionDelete {
 				if now != nil || version1 != "" {
-					t.Error("the record still exists")
+					t.Error("the KV secret still exists")
 				}
 				return
 			}
 			for _, w := range p.transport.takeWrites() {
 				if strings.HasPrefix(w, http.MethodDelete) || strings.Contains(w, "/data/") || strings.Contains(w, "/destroy/") {
-					t.Errorf("the provider changed a retained record: %s", w)
+					t.Errorf("the provider changed a retained KV secret: %s", w)
 				}
 			}
 			if now == nil || now.Version != 3 || was.Version != 3 || now.Data["password"] != was.Data["password"] || version1 == "" || version1 != first {
-				t.Error("the record has changed")
+				t.Error("the KV secret has changed")
 			}
 			if now.Custom["terdut-retained"] != "true" {
 				t.Error("custom metadata terdut-retained is missing")
@@ -177,13 +178,13 @@ func TestDelete(t *testing.T) {
 	}
 }
 
-// TestDeleteKeepsUnmanagedSecret verifies that a record is not deleted if its custom metadata does not have the
-// object any more, even if it changed during the deletion.
+// TestDeleteKeepsUnmanagedSecret verifies that a KV secret is not deleted if its custom metadata
+// does not have the object any more, even if it changed during the deletion.
 func TestDeleteKeepsUnmanagedSecret(t *testing.T) {
 	for _, key := range []string{"terdut-managed-by", "terdut-holder", "terdut-control-plane"} {
 		for _, late := range []bool{false, true} {
 			path, p := fmt.Sprintf("not-ours/%s/%t", key, late), newProvider(t)
-			s := record(t, path)
+			s := kvSecret(t, path)
 			p.apply(t, s)
 			tags := without(p.reconcileReady(t, s).Custom, key)
 			if !late {
@@ -215,10 +216,10 @@ func TestDeleteKeepsUnmanagedSecret(t *testing.T) {
 	}
 }
 
-// TestAlreadyGone verifies that an object can be deleted if its record does not exist.
+// TestAlreadyGone verifies that an object can be deleted if its KV secret does not exist.
 func TestAlreadyGone(t *testing.T) {
 	path, p := "already-gone", newProvider(t)
-	s := record(t, path)
+	s := kvSecret(t, path)
 	p.apply(t, s)
 	p.reconcileReady(t, s)
 	admin(t, http.MethodDelete, "kv/metadata/"+path, "")

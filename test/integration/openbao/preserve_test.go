@@ -51,7 +51,7 @@ func TestSamePassword(t *testing.T) {
 			p.apply(t, s)
 			return s
 		}, 0},
-		"object recreated and record adopted": {func(t *testing.T, p *provider, s *v1alpha1.BaoSecret) *v1alpha1.BaoSecret {
+		"object recreated and KV secret adopted": {func(t *testing.T, p *provider, s *v1alpha1.BaoSecret) *v1alpha1.BaoSecret {
 			t.Helper()
 			if gone, err := p.reconcile(t.Context(), deleted(s, commonv1alpha1.DeletionRetain)); !gone || err != nil {
 				t.Fatalf("the object must go: %v", err)
@@ -84,7 +84,7 @@ func TestSamePassword(t *testing.T) {
 			p.apply(t, n)
 			return n
 		}, 0},
-		"record of another control plane": {func(t *testing.T, p *provider, s *v1alpha1.BaoSecret) *v1alpha1.BaoSecret {
+		"KV secret of another control plane": {func(t *testing.T, p *provider, s *v1alpha1.BaoSecret) *v1alpha1.BaoSecret {
 			t.Helper()
 			path := s.Spec.ForProvider.Path
 			tags := without(read(t, path).Custom, "")
@@ -105,7 +105,7 @@ func TestSamePassword(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			path, p := "same/"+strings.ReplaceAll(name, " ", "-"), newProvider(t)
-			s := record(t, path, func(s *v1alpha1.BaoSecret) { trigger(s, "first") })
+			s := kvSecret(t, path, func(s *v1alpha1.BaoSecret) { trigger(s, "first") })
 			p.apply(t, s)
 			was := p.reconcileReady(t, s)
 			s = tc.change(t, p, s)
@@ -128,7 +128,7 @@ func TestSamePassword(t *testing.T) {
 // DataLost, and that new keys are generated.
 func TestRemovedKey(t *testing.T) {
 	path, p := "removed-key", newProvider(t)
-	s := record(t, path)
+	s := kvSecret(t, path)
 	p.apply(t, s)
 	p.reconcileReady(t, s)
 	s.Spec.ForProvider.Data = append(s.Spec.ForProvider.Data, generated("second"))
@@ -154,8 +154,9 @@ func TestRemovedKey(t *testing.T) {
 	p.assertIdle(t, s, v1alpha1.ReasonDataLost, read(t, path))
 	p.adopt(t, adoption(path, string(s.UID), true))
 	recreated := p.reconcileReady(t, s)
-	if recreated.Data["password"] == was.Data["password"] || recreated.Data["password"] == "" || recreated.Data["third"] != now.Data["third"] || recreated.Version != 7 {
-		t.Errorf("the record is at version %d, or its values are not what they should be", recreated.Version)
+	if recreated.Data["password"] == was.Data["password"] || recreated.Data["password"] == "" || recreated.Data["third"] != now.Data["third"] ||
+		recreated.Version != 7 {
+		t.Errorf("the KV secret is at version %d, or its values are not what they should be", recreated.Version)
 	}
 }
 
@@ -163,7 +164,7 @@ func TestRemovedKey(t *testing.T) {
 // restores fixed values, and that it accepts a changed password.
 func TestForeignKeys(t *testing.T) {
 	path, p := "foreign-keys", newProvider(t)
-	s := record(t, path)
+	s := kvSecret(t, path)
 	p.apply(t, s)
 	was := p.reconcileReady(t, s)
 	const theirs = `"big":12345678901234567890,"decimal":1.10,"yes":true,"nested":{"z":[1,2.50,null],"a":"<&>"}`

@@ -64,21 +64,21 @@ func (w *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return rsp, err
 }
 
-// takeCalls returns and forgets the calls for records.
+// takeCalls returns and forgets the calls for KV secrets.
 func (w *transport) takeCalls() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	var records []string
+	var kvSecrets []string
 	for _, c := range w.calls {
 		if _, path, _ := strings.Cut(c, " "); strings.HasPrefix(path, "kv/") {
-			records = append(records, c)
+			kvSecrets = append(kvSecrets, c)
 		}
 	}
 	w.calls = nil
-	return records
+	return kvSecrets
 }
 
-// takeWrites returns the calls that write records, and forgets all calls.
+// takeWrites returns the calls that write KV secrets, and forgets all calls.
 func (w *transport) takeWrites() []string {
 	var writes []string
 	for _, c := range w.takeCalls() {
@@ -142,8 +142,8 @@ func (p *provider) restart() {
 	p.connector = baosecret.NewConnector(o, p.kube, p.kube, event.NewNopRecorder())
 }
 
-// record returns a BaoSecret with a fixed and a generated value.
-func record(t *testing.T, path string, mods ...func(*v1alpha1.BaoSecret)) *v1alpha1.BaoSecret {
+// KV secret returns a BaoSecret with a fixed and a generated value.
+func kvSecret(t *testing.T, path string, mods ...func(*v1alpha1.BaoSecret)) *v1alpha1.BaoSecret {
 	t.Helper()
 	user := "shop"
 	s := &v1alpha1.BaoSecret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "orders", UID: types.UID("uid of " + path)}}
@@ -244,8 +244,8 @@ func (p *provider) reconcileTimes(t *testing.T, s *v1alpha1.BaoSecret, n int) {
 	}
 }
 
-// reconcileReady reconciles an object, which must be Ready then, and returns its record.
-func (p *provider) reconcileReady(t *testing.T, s *v1alpha1.BaoSecret) *storedRecord {
+// reconcileReady reconciles an object, which must be Ready then, and returns its KV secret.
+func (p *provider) reconcileReady(t *testing.T, s *v1alpha1.BaoSecret) *storedKVSecret {
 	t.Helper()
 	p.reconcileTimes(t, s, 2)
 	assertReady(t, s, xpv2.ReasonAvailable)
@@ -263,7 +263,7 @@ func assertReady(t *testing.T, s *v1alpha1.BaoSecret, want xpv2.ConditionReason)
 
 // assertIdle fails if more reconciles write anything, or if condition Ready does not have the
 // reason.
-func (p *provider) assertIdle(t *testing.T, s *v1alpha1.BaoSecret, want xpv2.ConditionReason, was *storedRecord) {
+func (p *provider) assertIdle(t *testing.T, s *v1alpha1.BaoSecret, want xpv2.ConditionReason, was *storedKVSecret) {
 	t.Helper()
 	p.transport.takeCalls()
 	p.reconcileTimes(t, s, 3)
@@ -273,7 +273,7 @@ func (p *provider) assertIdle(t *testing.T, s *v1alpha1.BaoSecret, want xpv2.Con
 	}
 	if was == nil {
 		if read(t, s.Spec.ForProvider.Path) != nil {
-			t.Error("the record exists")
+			t.Error("the KV secret exists")
 		}
 		return
 	}

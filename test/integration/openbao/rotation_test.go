@@ -11,7 +11,7 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 )
 
-// interrupt simulates a crash at the n-th call for a record, before or after the server receives
+// interrupt simulates a crash at the n-th call for a KV secret, before or after the server receives
 // it.
 func (w *transport) interrupt(n int, reached bool) {
 	count := 0
@@ -36,7 +36,7 @@ func (w *transport) interrupt(n int, reached bool) {
 	}
 }
 
-// beforeCall calls a function before the n-th call for a record.
+// beforeCall calls a function before the n-th call for a KV secret.
 func (w *transport) beforeCall(n int, f func()) {
 	count := 0
 	w.mu.Lock()
@@ -55,7 +55,7 @@ func (w *transport) beforeCall(n int, f func()) {
 	}
 }
 
-// callsOf returns the calls for records in one reconcile.
+// callsOf returns the calls for KV secrets in one reconcile.
 func callsOf(t *testing.T, p *provider, s *v1alpha1.BaoSecret) []string {
 	t.Helper()
 	p.transport.takeCalls()
@@ -71,10 +71,10 @@ var otherWrites = map[string]string{
 }
 
 // TestOneVersionPerTrigger verifies that a trigger creates exactly one new version with a new
-// password. The provider is killed at each call, and another client writes the record at any time.
+// password. The provider is killed at each call, and another client writes the KV secret at any time.
 func TestOneVersionPerTrigger(t *testing.T) {
 	p := newProvider(t)
-	s := record(t, "rotation/clean")
+	s := kvSecret(t, "rotation/clean")
 	p.apply(t, s)
 	p.reconcileReady(t, s)
 	trigger(s, "new")
@@ -95,7 +95,7 @@ func TestOneVersionPerTrigger(t *testing.T) {
 		path := fmt.Sprintf("rotation/%d", n)
 		t.Run(fmt.Sprintf("other write %s at call %d, killed at call %d, received %t", effect, at, kill, reached), func(t *testing.T) {
 			p := newProvider(t)
-			s := record(t, path)
+			s := kvSecret(t, path)
 			p.apply(t, s)
 			was := p.reconcileReady(t, s)
 			trigger(s, "new")
@@ -130,7 +130,7 @@ func TestOneVersionPerTrigger(t *testing.T) {
 			if written > 0 && effect == "adds" && now.Data["theirs"] == "" {
 				t.Error("the key of the other client is missing")
 			}
-			if now.Custom["terdut-rotating"] != "" || !strings.HasPrefix(now.Custom["terdut-rotated"], "new@") {
+			if now.Custom["terdut-rotating"] != "" || !strings.Contains(now.Custom["terdut-rotated"], `"trigger":"new"`) {
 				t.Errorf("custom metadata is %v", now.Custom)
 			}
 			if got := s.Status.AtProvider.RotationTrigger; got != "new" {
@@ -162,7 +162,7 @@ func TestOneVersionPerTrigger(t *testing.T) {
 // the first password.
 func TestKilledCreate(t *testing.T) {
 	p := newProvider(t)
-	s := record(t, "create/clean")
+	s := kvSecret(t, "create/clean")
 	p.apply(t, s)
 	calls := callsOf(t, p, s)
 	for i := range calls {
@@ -170,7 +170,7 @@ func TestKilledCreate(t *testing.T) {
 			path := fmt.Sprintf("create/%d-%t", i, reached)
 			t.Run(path, func(t *testing.T) {
 				p := newProvider(t)
-				s := record(t, path)
+				s := kvSecret(t, path)
 				p.apply(t, s)
 				p.transport.interrupt(i+1, reached)
 				_, _ = p.reconcile(t.Context(), s)
@@ -195,7 +195,7 @@ func TestKilledDelete(t *testing.T) {
 		for _, reached := range []bool{false, true} {
 			path := fmt.Sprintf("delete/%d-%t", i, reached)
 			p := newProvider(t)
-			s := record(t, path)
+			s := kvSecret(t, path)
 			p.apply(t, s)
 			p.reconcileReady(t, s)
 			d := deleted(s, "Delete")
@@ -211,7 +211,7 @@ func TestKilledDelete(t *testing.T) {
 				}
 			}
 			if !gone || read(t, path) != nil || admin(t, http.MethodGet, "kv/data/"+path+"?version=1", "") != nil {
-				t.Errorf("%s: deleted: %t, or the record still exists", path, gone)
+				t.Errorf("%s: deleted: %t, or the KV secret still exists", path, gone)
 			}
 		}
 	}

@@ -51,20 +51,20 @@ func TestWrongMount(t *testing.T) {
 	} {
 		t.Run(mount, func(t *testing.T) {
 			p := newProvider(t)
-			s := record(t, "wrong-mount", func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.Mount = &mount })
+			s := kvSecret(t, "wrong-mount", func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.Mount = &mount })
 			p.apply(t, s)
 			for range 3 {
 				if _, err := p.reconcile(t.Context(), s); err == nil {
 					t.Fatal("want an error")
 				}
-				if got := s.GetCondition(v1alpha1.TypeRecordReady).Reason; got != want {
+				if got := s.GetCondition(v1alpha1.TypeKVSecretReady).Reason; got != want {
 					t.Errorf("reason is %s, want %s", got, want)
 				}
 			}
 			if w := p.transport.takeWrites(); len(w) > 0 {
 				t.Errorf("unexpected writes: %v", w)
 			}
-			// Without an engine there is no record, so the object can be deleted. After a denial
+			// Without an engine there is no KV secret, so the object can be deleted. After a denial
 			// there can be one.
 			gone, err := p.reconcile(t.Context(), deleted(s, commonv1alpha1.DeletionDelete))
 			if gone != (want == v1alpha1.ReasonMountNotFound) {
@@ -98,15 +98,15 @@ func TestSealed(t *testing.T) {
 			return nil
 		}
 	}
-	s := record(t, path)
+	s := kvSecret(t, path)
 	p.apply(t, s)
 	sealAt("POST kv/data/" + path)
 	for range 3 {
 		if _, err := p.reconcile(t.Context(), s); err == nil {
 			t.Error("want an error from a sealed server")
 		}
-		if c := s.GetCondition(v1alpha1.TypeRecordReady); c.Reason != v1alpha1.ReasonSealed || c.Status != corev1.ConditionUnknown {
-			t.Errorf("RecordReady is %s with reason %s, want Unknown Sealed", c.Status, c.Reason)
+		if c := s.GetCondition(v1alpha1.TypeKVSecretReady); c.Reason != v1alpha1.ReasonSealed || c.Status != corev1.ConditionUnknown {
+			t.Errorf("KVSecretReady is %s with reason %s, want Unknown Sealed", c.Status, c.Reason)
 		}
 	}
 	unseal()
@@ -119,9 +119,9 @@ func TestSealed(t *testing.T) {
 	sealAt("DELETE kv/metadata/" + path)
 	for range 3 {
 		if gone, err := p.reconcile(t.Context(), d); gone || err == nil {
-			t.Errorf("the object was deleted before its record: %v", err)
+			t.Errorf("the object was deleted before its KV secret: %v", err)
 		}
-		if got := d.GetCondition(v1alpha1.TypeRecordReady).Reason; got != v1alpha1.ReasonDegraded {
+		if got := d.GetCondition(v1alpha1.TypeKVSecretReady).Reason; got != v1alpha1.ReasonDegraded {
 			t.Errorf("reason is %s, want Degraded", got)
 		}
 	}
@@ -133,12 +133,12 @@ func TestSealed(t *testing.T) {
 		}
 	}
 	if read(t, path) != nil {
-		t.Error("the record still exists")
+		t.Error("the KV secret still exists")
 	}
 }
 
 // namespaces starts a proxy that emulates namespaces: mount kv of namespace x is mount kv-x of the
-// server. It rejects requests without a namespace, and records logins.
+// server. It rejects requests without a namespace, and KV secrets logins.
 func namespaces(t *testing.T) (address string, logins func() []string) {
 	t.Helper()
 	target, err := url.Parse(bao.Address)
@@ -215,7 +215,7 @@ func appRoleOf(t *testing.T, name string, settings map[string]any) (*v1alpha1.Cl
 }
 
 // TestNamespaces verifies that two provider configs with different namespaces write different
-// records.
+// KV secrets.
 func TestNamespaces(t *testing.T) {
 	address, logins := namespaces(t)
 	one, secret := appRoleOf(t, "namespaces", map[string]any{"token_ttl": "1h"})
@@ -234,7 +234,7 @@ func TestNamespaces(t *testing.T) {
 	p := newProvider(t, one, two, secret)
 	var values []string
 	for _, pc := range []*v1alpha1.ClusterProviderConfig{one, two} {
-		s := record(t, "same/path", func(s *v1alpha1.BaoSecret) {
+		s := kvSecret(t, "same/path", func(s *v1alpha1.BaoSecret) {
 			s.Name += "-" + *pc.Spec.Namespace
 			s.UID += types.UID(*pc.Spec.Namespace)
 			s.Spec.ProviderConfigReference.Name = pc.Name
@@ -249,7 +249,7 @@ func TestNamespaces(t *testing.T) {
 		}
 	}
 	if values[0] == "" || values[0] == values[1] || read(t, "same/path") != nil {
-		t.Error("want one record in each namespace only")
+		t.Error("want one KV secret in each namespace only")
 	}
 	if got := logins(); len(got) != 2 || got[0] == got[1] {
 		t.Errorf("want a login in each namespace, got %v", got)

@@ -50,7 +50,8 @@ func TestURI(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(pg.Stop)
-	instance, err := postgresql.New(postgresql.Config{Host: pg.Host, HostAddr: pg.HostAddr, Port: pg.Port, CABundle: pg.CABundle, Username: pg.Superuser, Password: pg.Password})
+	instance, err := postgresql.New(postgresql.Config{Host: pg.Host, HostAddr: pg.HostAddr, Port: pg.Port, CABundle: pg.CABundle, Username: pg.Superuser,
+		Password: pg.Password})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,10 +62,11 @@ func TestURI(t *testing.T) {
 	}
 	p, items := newProvider(t), composed(t)
 
-	names := []string{"plain", "my-app", "UPPER", `a"b`, `a'b`, "$1", `a\b`, "a%b", "a%41b", "a+b", "a/b?x=1", "a#b", "a&b=c", "a:b@c", "[a]", " a b ", "é漢字", hostile}
+	names := []string{"plain", "my-app", "UPPER", `a"b`, `a'b`, "$1", `a\b`, "a%b", "a%41b", "a+b", "a/b?x=1", "a#b", "a&b=c", "a:b@c", "[a]", " a b ", "é漢字",
+		hostile}
 	for n, name := range names {
 		t.Run(name, func(t *testing.T) {
-			s := record(t, fmt.Sprintf("h13/uri/%d", n), func(s *v1alpha1.BaoSecret) {
+			s := kvSecret(t, fmt.Sprintf("h13/uri/%d", n), func(s *v1alpha1.BaoSecret) {
 				s.Spec.ForProvider.Data = fill(items, map[string]string{
 					"host": pg.Host, "port": strconv.Itoa(pg.Port), "dbname": name + " db", "username": name + " user", "password": hostile + name, "sslmode": "verify-full",
 				})
@@ -84,7 +86,8 @@ func TestURI(t *testing.T) {
 			if err != nil {
 				t.Fatal("pgx cannot parse the URI") // The error would contain it.
 			}
-			if cfg.Host != data["host"] || strconv.Itoa(int(cfg.Port)) != data["port"] || cfg.Database != name+" db" || cfg.User != name+" user" || cfg.Password != hostile+name {
+			if cfg.Host != data["host"] || strconv.Itoa(int(cfg.Port)) != data["port"] || cfg.Database != name+" db" || cfg.User != name+" user" ||
+				cfg.Password != hostile+name {
 				t.Error("the URI does not match the single keys")
 			}
 			c, err := pgx.ConnectConfig(t.Context(), cfg)

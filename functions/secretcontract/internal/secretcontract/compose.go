@@ -8,20 +8,19 @@
 package secretcontract
 
 import (
+	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
-	"github.com/ryuvia/provider-terdut/functions/secretcontract/internal/provision"
+	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
@@ -43,158 +42,85 @@ var conditions = []xpv2.ConditionType{
 	secretsv1alpha1.TypeWorkloadsCurrent,
 }
 
-type check = composite.Object[secretsv1alpha1.SecretCheckSpec, secretsv1alpha1.SecretCheckStatus]
+type checkSpec struct {
+	ForProvider secretsv1alpha1.SecretCheckParameters `json:"forProvider"`
+}
+
+type check = composite.Composed[checkSpec, secretsv1alpha1.SecretCheckStatus]
 
 // Compose returns the composed resources, the status and the conditions of a SecretContract.
 func Compose(in composite.Input) (*composite.Composition, error) {
-	subject, err := composite.SubjectOf(in.Composite, in.Required)
+	b, err := composite.NewBuilder(in)
 	if err != nil {
 		return nil, err
 	}
-	spec := composite.OwnSpec(in.Composite)
-	if err := validate(spec); err != nil {
-		return nil, err
+	// Unknown fields are an error, because a rule that this version does not know would not be checked.
+	rawSpec, spec := composite.OwnSpec(in.Composite), v1alpha1.SecretContractSpec{}
+	if err := composite.DecodeStrict(rawSpec, &spec); err != nil {
+		return nil, fmt.Errorf("spec.%w", err)
 	}
-	c, err := composite.Observe[secretsv1alpha1.SecretCheckSpec, secretsv1alpha1.SecretCheckStatus](subject, in.Observed, ResourceCheck, secretsv1alpha1.SecretCheckKind)
-	if err != nil {
-		return nil, err
+	if _, ok := rawSpec.GetFields()["secretRef"]; !ok {
+		return nil, errors.New("spec.secretRef: required")
 	}
 
-	p, err := provision.Read(spec, subject, in.Observed)
-	if err != nil {
-		return nil, err
+	p := newProvision(b, spec)
+	c := composeCheck(b, rawSpec, p)
+	provisioned := composite.Condition{Type: v1alpha1.TypeProvisioned, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNotConfigured}
+	if p != nil {
+		provisioned = p.compose(c.Conditions.If(c.Ready()).Status.ConditionedStatus)
 	}
-	manifest, err := render(spec, subject, checkedGeneration(c, subject), p)
-	if err != nil {
-		return nil, err
+	if b.Err != nil {
+		return nil, b.Err
 	}
-	isUpToDate, err := upToDate(c, manifest)
-	if err != nil {
-		return nil, err
-	}
-	checked := c != nil && isUpToDate && !subject.ClaimDiffers && hasResult(c, subject.Generation)
-	secret := provision.SecretState{}
-	if checked {
-		secret = provision.SecretStateOf(c.Status)
-	}
-	resources, provisioned, err := p.Compose(secret)
-	if err != nil {
-		return nil, err
-	}
-	satisfied := checked && c.Status.GetCondition(secretsv1alpha1.TypeSatisfied).Status == corev1.ConditionTrue
-	out := &composite.Composition{
-		// The check is ready when it has a result, even if the contract is not satisfied.
-		// Otherwise, Crossplane would send an event in each reconcile.
-		Resources: map[string]composite.Resource{ResourceCheck: {Manifest: manifest, Ready: checked}},
-		Ready:     satisfied && provisioned.Status == corev1.ConditionTrue,
-	}
-	if checked {
+
+	out := &composite.Composition{Resources: b.Resources}
+	if c.Ready() {
+		out.Ready = c.Conditions.AreTrue(secretsv1alpha1.TypeSatisfied) && provisioned.Status == corev1.ConditionTrue
+		out.Conditions, out.Status = resultConditions(c, provisioned), resultStatus(b, p)
 		out.MaxTTL = composite.ReadyTTL // A contract can be unsatisfied for days.
-	}
-	maps.Copy(out.Resources, resources)
-	if !checked {
-		out.Conditions = append(unknown(pendingMessage(c, isUpToDate, subject.Generation)), provisioned)
-		out.Status = composite.StatusOf(in.Composite, subject)
-		out.Settle(in.Composite, subject)
-		return out, nil
-	}
-	for _, t := range conditions {
-		a := c.Status.GetCondition(t)
-		condition := composite.Condition{Type: string(t), Status: a.Status, Reason: string(a.Reason), Message: a.Message}
-		switch {
-		case t != secretsv1alpha1.TypeSatisfied:
-		case satisfied && !out.Ready:
-			// The Secret matches the rules, but does not have the current data of the provision.
-			condition.Status, condition.Reason, condition.Message = provisioned.Status, provisioned.Reason, provisioned.Message
-		case slices.Contains(undelivered, condition.Reason) && provisioned.Status != corev1.ConditionTrue && provisioned.Reason != v1alpha1.ReasonWaiting:
-			// The condition Provisioned has the cause for the missing Secret.
-			condition.Reason, condition.Message = provisioned.Reason, provisioned.Message
-		}
-		out.Conditions = append(out.Conditions, condition)
+	} else {
+		out.Conditions, out.Status = unknownConditions(c, b.Subject), composite.PreviousStatus(in.Composite, b.Subject)
 	}
 	out.Conditions = append(out.Conditions, provisioned)
-	// Copy the status as it is, because a newer provider can have more fields.
-	out.Status = map[string]any{}
-	for k, v := range in.Observed[ResourceCheck].GetFields()["status"].GetStructValue().GetFields()["atProvider"].GetStructValue().AsMap() {
-		if k != "contractGeneration" {
-			out.Status[k] = v
-		}
-	}
-	if u := p.KVURL(); u != "" {
-		out.Status["kvURL"] = u
-	}
-	out.Status["observedGeneration"] = subject.Generation
-	out.Settle(in.Composite, subject)
+	out.Settle(in.Composite, b.Subject)
 	return out, nil
 }
 
-// validate rejects unknown fields, because a rule that this version does not know would not be
-// checked.
-func validate(spec *structpb.Struct) error {
-	if err := composite.DecodeStrict(spec, &v1alpha1.SecretContractSpec{}); err != nil {
-		return fmt.Errorf("spec.%w", err)
+// composeCheck composes the SecretCheck. It is ready when it has a current result, even if the
+// contract is not satisfied. Otherwise, Crossplane would send an event in each reconcile.
+func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *check {
+	c := composite.Get[checkSpec, secretsv1alpha1.SecretCheckStatus](b, ResourceCheck, secretsv1alpha1.SecretCheckGroupVersionKind)
+	c.GenerateName = true
+	forProvider := composite.Pick(spec, fields...).AsMap()
+	forProvider["contractGeneration"] = b.Subject.Generation
+	if b.Subject.ClaimDiffers {
+		forProvider["contractGeneration"] = b.Subject.Previous(c.Spec.ForProvider.ContractGeneration)
 	}
-	if _, ok := spec.GetFields()["secretRef"]; !ok {
-		return fmt.Errorf("spec.secretRef: required")
+	if p != nil {
+		// The contract is satisfied only if its own ExternalSecret delivers the Secret.
+		policy := spec.GetFields()["policy"].GetStructValue().AsMap()
+		policy["requireExternalSecretReady"] = true
+		forProvider["policy"] = policy
+		forProvider["externalSecretRef"] = map[string]any{"apiVersion": delivery.APIVersion, "name": p.ExternalSecret.Name}
 	}
-	return nil
-}
-
-// checkedGeneration returns the generation of the contract for the check.
-func checkedGeneration(c *check, subject composite.Subject) int64 {
-	if subject.ClaimDiffers && c != nil {
-		return subject.Previous(c.Spec.ForProvider.ContractGeneration)
+	c.Owned = func(s, _ checkSpec) checkSpec {
+		s.ForProvider.ContractParameters = contract.Sorted(s.ForProvider.ContractParameters)
+		return s
 	}
-	return subject.Generation
-}
-
-// render renders the SecretCheck. Crossplane generates its name.
-func render(spec *structpb.Struct, subject composite.Subject, generation int64, p *provision.Provision) (*structpb.Struct, error) {
-	forProvider := composite.Pick(spec, fields...)
-	forProvider.Fields["contractGeneration"] = structpb.NewNumberValue(float64(generation))
-	if err := p.Declare(forProvider); err != nil {
-		return nil, err
-	}
-	out, err := structpb.NewStruct(map[string]any{
-		"apiVersion": secretsv1alpha1.SchemeGroupVersion.String(),
-		"kind":       secretsv1alpha1.SecretCheckKind,
-		"metadata":   map[string]any{"namespace": subject.Namespace},
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot render SecretCheck: %w", err)
-	}
-	out.Fields["spec"] = structpb.NewStructValue(&structpb.Struct{Fields: map[string]*structpb.Value{"forProvider": structpb.NewStructValue(forProvider)}})
-	return out, nil
+	c.Compose(map[string]any{"forProvider": forProvider})
+	c.SetReady(!b.Subject.ClaimDiffers && !paused(c) && hasResult(c, b.Subject.Generation))
+	return c
 }
 
 // hasResult reports whether a check has a result for the generation of the contract and its current
 // spec.
 func hasResult(c *check, generation int64) bool {
-	if paused(c) {
-		return false
-	}
-	a := composite.Conditions{Generation: c.Metadata.Generation, Status: c.Status.ManagedResourceStatus}
 	for _, t := range conditions {
-		if _, current := a.Get(t); !current {
+		if _, current := c.Conditions.Get(t); !current {
 			return false
 		}
 	}
-	return c.Status.AtProvider.ContractGeneration == generation &&
-		c.Status.AtProvider.CheckRequest == c.Spec.ForProvider.CheckRequest
-}
-
-// upToDate reports whether a check has the desired spec.
-func upToDate(c *check, manifest *structpb.Struct) (bool, error) {
-	if c == nil {
-		return false, nil
-	}
-	desired := check{}
-	if err := composite.Decode(manifest, &desired); err != nil {
-		return false, fmt.Errorf("cannot compare SecretCheck %q: %w", c.Metadata.Name, err)
-	}
-	want, have := desired.Spec.ForProvider, c.Spec.ForProvider
-	want.ContractParameters, have.ContractParameters = contract.Sorted(want.ContractParameters), contract.Sorted(have.ContractParameters)
-	return equality.Semantic.DeepEqual(want, have), nil
+	return c.Status.AtProvider.ContractGeneration == generation && c.Status.AtProvider.CheckRequest == c.Spec.ForProvider.CheckRequest
 }
 
 // paused reports whether the check is paused, so that its result can be outdated.
@@ -203,19 +129,46 @@ func paused(c *check) bool {
 	return synced.Status == corev1.ConditionFalse && synced.Reason == xpv2.ReasonReconcilePaused
 }
 
-// pendingMessage explains why there is no result.
-func pendingMessage(c *check, isUpToDate bool, generation int64) string {
-	switch {
-	case c != nil && paused(c):
-		return fmt.Sprintf("SecretCheck %q is paused: remove its annotation crossplane.io/paused or its managementPolicies.", c.Metadata.Name)
-	case c != nil && !isUpToDate && c.Spec.ForProvider.ContractGeneration == generation:
-		return fmt.Sprintf("SecretCheck %q has another spec than this contract, because a user or controller has changed it. Delete it, so that it is created again.", c.Metadata.Name)
+// resultConditions returns the conditions of a check that has a result.
+func resultConditions(c *check, provisioned composite.Condition) []composite.Condition {
+	out := make([]composite.Condition, 0, len(conditions))
+	for _, t := range conditions {
+		result := c.Status.GetCondition(t)
+		condition := composite.Condition{Type: string(t), Status: result.Status, Reason: string(result.Reason), Message: result.Message}
+		switch {
+		case t != secretsv1alpha1.TypeSatisfied || provisioned.Status == corev1.ConditionTrue:
+		case condition.Status == corev1.ConditionTrue:
+			// The Secret matches the rules, but does not have the current data of the provision.
+			condition.Status, condition.Reason, condition.Message = provisioned.Status, provisioned.Reason, provisioned.Message
+		case slices.Contains(undelivered, condition.Reason) && provisioned.Reason != v1alpha1.ReasonWaiting:
+			// The condition Provisioned has the cause for the missing Secret.
+			condition.Reason, condition.Message = provisioned.Reason, provisioned.Message
+		}
+		out = append(out, condition)
 	}
-	return "The provider has not checked this generation yet."
+	return out
 }
 
-// unknown returns the conditions of a contract without a result.
-func unknown(message string) []composite.Condition {
+// resultStatus returns the status of a contract whose check has a result.
+func resultStatus(b *composite.Builder, p *provision) map[string]any {
+	status := b.Observed[ResourceCheck].GetFields()["status"].GetStructValue().GetFields()["atProvider"].GetStructValue().AsMap()
+	delete(status, "contractGeneration")
+	status["observedGeneration"] = b.Subject.Generation
+	if p != nil && p.KV().URL != "" {
+		status["kvURL"] = p.KV().URL
+	}
+	return status
+}
+
+// unknownConditions returns the conditions of a contract whose check has no result.
+func unknownConditions(c *check, subject composite.Subject) []composite.Condition {
+	message := "The provider has not checked this generation yet."
+	switch {
+	case paused(c):
+		message = c.String() + " is paused: remove its annotation crossplane.io/paused or its managementPolicies."
+	case c.Exists && c.Metadata.DeletionTimestamp == "" && !c.UpToDate && c.Spec.ForProvider.ContractGeneration == subject.Generation:
+		message = c.String() + " has another spec than this contract, because a user or controller has changed it. Delete it, so that it is created again."
+	}
 	out := make([]composite.Condition, 0, len(conditions))
 	for _, t := range conditions {
 		out = append(out, composite.Condition{Type: string(t), Status: corev1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked, Message: message})

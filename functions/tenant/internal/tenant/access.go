@@ -1,12 +1,15 @@
 package tenant
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/types/known/structpb"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -14,138 +17,160 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
+	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
 
-// method returns how the record is read. It is empty while that is not known.
-func (c *credential) method() openbaov1alpha1.AccessMethod {
-	switch a := c.tenant.spec.Access; {
+// accessGroup has Policy and KubernetesAuthRole. Their Go types would add a Terraform provider to
+// the binary, so this file declares the fields that it owns.
+var accessGroup = schema.GroupVersion{Group: "access.openbao.terdut.ryuvia.com", Version: "v1alpha1"}
+
+type (
+	policySpec = composite.ManagedSpec[struct {
+		Policy string `json:"policy"`
+	}]
+	roleSpec = composite.ManagedSpec[roleParameters]
+)
+
+type roleParameters struct {
+	Backend                  string   `json:"backend"`
+	ServiceAccountNames      []string `json:"boundServiceAccountNames"`
+	ServiceAccountNamespaces []string `json:"boundServiceAccountNamespaces"`
+	Audience                 string   `json:"audience,omitempty"`
+	TokenTTL                 int64    `json:"tokenTtl"`
+	TokenMaxTTL              int64    `json:"tokenMaxTtl"`
+	TokenPolicies            []string `json:"tokenPolicies"`
+	TokenNoDefaultPolicy     bool     `json:"tokenNoDefaultPolicy"`
+}
+
+const resourceAccount = "service-account"
+
+// access has the composed resources with which External Secrets reads the credentials.
+type access struct {
+	// For the method Namespace.
+	namespaceStore delivery.Store
+	// For the method Kubernetes.
+	policy  *composite.Composed[policySpec, struct{}]
+	role    *composite.Composed[roleSpec, struct{}]
+	account *composite.Composed[struct{}, struct{}]
+	store   delivery.Store
+
+	// ready is true if the wanted store is ready. A shared store is not checked.
+	ready bool
+	// storeRef is the store for the ExternalSecrets.
+	storeRef v1alpha1.SecretStoreReference
+}
+
+func getAccess(b *composite.Builder) access {
+	return access{
+		namespaceStore: delivery.GetStore(b, delivery.ResourceNamespaceStore),
+		policy:         composite.Get[policySpec, struct{}](b, "policy", accessGroup.WithKind("Policy")),
+		role:           composite.Get[roleSpec, struct{}](b, "auth-role", accessGroup.WithKind("KubernetesAuthRole")),
+		account:        composite.Get[struct{}, struct{}](b, resourceAccount, corev1.SchemeGroupVersion.WithKind("ServiceAccount")),
+		store:          delivery.GetStore(b, "secret-store"),
+	}
+}
+
+// accessMethod returns how the credentials are read. It is empty while that is not known.
+func (t *tenant) accessMethod() openbaov1alpha1.AccessMethod {
+	switch a := t.spec.Access; {
 	case a == nil:
-		return delivery.Method(c.tenant.spec.SecretStoreRef, c.record())
+		return t.credential.Method(t.spec.SecretStoreRef)
 	case a.Kubernetes != nil:
 		return openbaov1alpha1.AccessKubernetes
 	}
 	return openbaov1alpha1.AccessShared
 }
 
-// composeAccess composes the objects for the access method, and selects the store. After a change
-// of the method, the previous objects stay until the ExternalSecret has used the new store.
-func (t *tenant) composeAccess() error {
-	method := t.credential.method()
-	wanted, resource := v1alpha1.SecretStoreReference{}, ""
+// composeAccess composes the resources for the access method, and selects the store. After a change
+// of the method, the previous resources stay until the ExternalSecret has used the new store.
+func (t *tenant) composeAccess() {
+	a, method := &t.access, t.accessMethod()
+	var wanted v1alpha1.SecretStoreReference
 	switch method {
 	case openbaov1alpha1.AccessNamespace:
-		wanted, resource = t.namespaceStore.Reference(), delivery.ResourceNamespaceStore
+		a.namespaceStore.ComposeForNamespace(t.credential.KV())
+		wanted, a.ready = a.namespaceStore.Reference(), a.namespaceStore.Ready()
 	case openbaov1alpha1.AccessKubernetes:
-		wanted, resource = v1alpha1.SecretStoreReference{Kind: delivery.StoreKind, Name: t.names.storeObject}, ResourceStore
+		t.composeKubernetesAccess()
+		wanted, a.ready = a.store.Reference(), a.store.Ready()
 	case openbaov1alpha1.AccessShared:
-		wanted = t.spec.SecretStoreRef
+		wanted, a.ready = t.spec.SecretStoreRef, true
 	}
-	moved := method != "" && t.credential.delivery().HasRead(wanted)
-
-	if method == openbaov1alpha1.AccessKubernetes || !moved && t.access.any() {
-		if err := t.composeChain(); err != nil {
-			return err
+	a.storeRef = t.credential.SelectStore(wanted, a.ready)
+	if method == "" || t.credential.SwitchingTo(wanted) {
+		t.composeKubernetesAccess()
+		if a.namespaceStore.Exists {
+			a.namespaceStore.ComposeForNamespace(t.credential.KV())
 		}
 	}
-	if method == openbaov1alpha1.AccessNamespace || !moved && t.namespaceStore.Observed != nil {
-		store, err := t.namespaceStore.Resource(t.subject, t.credential.record())
-		if err != nil {
-			return err
-		}
-		t.resources[delivery.ResourceNamespaceStore] = store
-	}
-	t.accessReady = method == openbaov1alpha1.AccessShared || t.ready(resource)
-	t.store = t.credential.delivery().Through(wanted, t.accessReady)
-	return nil
 }
 
-// composeChain composes the objects of the access method Kubernetes: Policy, KubernetesAuthRole,
-// ServiceAccount and SecretStore. Each waits until the previous one is ready. An object that exists
-// stays, even if a previous one was deleted, because the ExternalSecret may read through it.
-func (t *tenant) composeChain() error {
-	config := t.credential.record().Access
-	wanted := t.credential.method() == openbaov1alpha1.AccessKubernetes && config != nil && t.policyPaths() != nil
+// composeKubernetesAccess composes Policy, KubernetesAuthRole, ServiceAccount and SecretStore. With
+// the method Kubernetes, each is created or changed when the previous one is ready. Otherwise those
+// that exist stay as they are, because the ExternalSecret may read through them.
+func (t *tenant) composeKubernetesAccess() {
+	a, kv, name := &t.access, t.credential.KV(), names.Access(t.Subject.Namespace, t.Subject.Name)
+	wanted := t.accessMethod() == openbaov1alpha1.AccessKubernetes && kv.Access != nil && t.policyPaths() != nil
+	a.policy.Annotations[composite.AnnotationExternalName] = name
+	a.role.Annotations[composite.AnnotationExternalName] = name
 
-	policy := observedSpec(t.access.policy)
-	if wanted && t.credential.stored() {
+	var policy *policySpec
+	if wanted && t.credential.BaoSecret.Ready() {
 		policy = t.wantedPolicy()
 	}
-	if err := add(t, ResourcePolicy, kindPolicy, t.names.policyObject, policy, t.access.policy); err != nil {
-		return err
-	}
+	a.policy.ComposeOrKeep(policy)
 
-	role := observedSpec(t.access.role)
-	if wanted && t.ready(ResourcePolicy) {
-		role = t.wantedRole(config)
+	var role *roleSpec
+	if wanted && a.policy.Ready() {
+		role = t.wantedRole(kv.Access.Kubernetes, name)
 	}
-	current := role
-	if o := t.access.role; o != nil && role != nil && o.Spec.ForProvider.Backend != role.ForProvider.Backend {
-		// A role cannot move to another auth method. Leave it out, so that Crossplane deletes it
-		// and the next call creates it again.
-		role = nil
+	// A role cannot move to another auth method. It is left out then, so that Crossplane deletes it
+	// and the next call creates it again.
+	if role == nil || !a.role.Exists || a.role.Spec.ForProvider.Backend == role.ForProvider.Backend {
+		a.role.ComposeOrKeep(role)
 	}
-	if err := add(t, ResourceAuthRole, kindRole, t.names.roleObject, role, t.access.role); err != nil {
-		return err
-	}
-	if err := t.composeAccount(current); err != nil {
-		return err
-	}
+	t.composeAccount(cmp.Or(role, &a.role.Spec))
 
-	store := observedSpec(t.access.store)
-	if wanted && t.ready(ResourceAuthRole) {
-		store = delivery.NewStoreSpec(t.credential.record(), t.names.access, t.accountName())
+	var store *delivery.StoreSpec
+	if wanted && a.role.Ready() {
+		store = delivery.NewStoreSpec(kv, name, t.accountName())
 	}
-	if store == nil {
-		return nil
-	}
-	resource, err := delivery.StoreResource(t.subject, t.names.storeObject, store, t.access.store)
-	if err != nil {
-		return err
-	}
-	resource.Ready = resource.Ready && t.ready(ResourceAuthRole)
-	t.resources[ResourceStore] = resource
-	return nil
+	a.store.ComposeOrKeep(store)
+	a.store.SetReady(a.store.Valid() && a.role.Ready())
 }
 
-// composeAccount composes the ServiceAccount for the SecretStore, while the role or the store
-// refers to it.
-func (t *tenant) composeAccount(role *roleSpec) error {
-	used := role != nil && len(role.ForProvider.ServiceAccountNames) == 1 && role.ForProvider.ServiceAccountNames[0] == t.names.accountObject
-	if st := t.access.store; st != nil && st.Spec.Provider.Vault.Auth.Kubernetes.ServiceAccountRef.Name == t.names.accountObject {
-		used = true
+// composeAccount composes the ServiceAccount while the role or the store refers to it.
+func (t *tenant) composeAccount(role *roleSpec) {
+	name := t.access.account.Name
+	if !slices.Contains(role.ForProvider.ServiceAccountNames, name) && t.access.store.Spec.Provider.Vault.Auth.Kubernetes.ServiceAccountRef.Name != name {
+		return
 	}
-	if !used {
-		return nil
-	}
-	m, err := structpb.NewStruct(map[string]any{
-		"apiVersion": "v1", "kind": kindAccount,
-		"metadata": map[string]any{"namespace": t.subject.Namespace, "name": t.names.accountObject},
+	manifest, err := structpb.NewStruct(map[string]any{
+		"apiVersion": "v1", "kind": "ServiceAccount",
+		"metadata": map[string]any{"namespace": t.Subject.Namespace, "name": name},
 		// No Pod uses it. External Secrets requests a token when it logs in.
 		"automountServiceAccountToken": false,
 	})
-	if err != nil {
-		return fmt.Errorf("cannot render ServiceAccount: %w", err)
-	}
-	t.resources[ResourceAccount] = composite.Resource{Manifest: m, Ready: t.access.account != nil}
-	return nil
+	t.Fail(err)
+	t.Resources[resourceAccount] = composite.Resource{Manifest: manifest, Ready: t.access.account.Exists}
 }
 
 // exactMount matches the mounts that a policy can name without allowing other paths: OpenBao gives a
 // meaning to a * at the end, a + between slashes and {{ }}, and quotes end the path.
 var exactMount = regexp.MustCompile(`^[A-Za-z0-9._/-]+$`)
 
-// policyPaths returns the paths that the policy allows to read: data and metadata of the record. It
-// returns nothing if a policy cannot allow these alone.
+// policyPaths returns the paths that the policy allows to read: data and metadata of the KV secret.
+// It returns nothing if a policy cannot allow these alone.
 //
 // Only the mount comes from the status of the BaoSecret, which others may be able to write. Without
-// a segment data or metadata, it cannot begin with a record of another namespace.
+// a segment data or metadata, it cannot begin with a KV secret of another namespace.
 func (t *tenant) policyPaths() []string {
-	mount := t.credential.record().Mount
-	inRecord := func(segment string) bool { return segment == "data" || segment == "metadata" }
-	if !exactMount.MatchString(mount) || slices.ContainsFunc(strings.Split(mount, "/"), inRecord) {
+	mount := t.credential.KV().Mount
+	reserved := func(segment string) bool { return segment == "data" || segment == "metadata" }
+	if !exactMount.MatchString(mount) || slices.ContainsFunc(strings.Split(mount, "/"), reserved) {
 		return nil
 	}
-	return []string{mount + "/data/" + t.credential.path, mount + "/metadata/" + t.credential.path}
+	return []string{mount + "/data/" + t.credential.Path, mount + "/metadata/" + t.credential.Path}
 }
 
 // ownToken allows what External Secrets does with its own token: it checks the token, and revokes
@@ -158,9 +183,10 @@ path "auth/token/revoke-self" {
 }
 `
 
-// wantedPolicy allows reading the record of this Tenant, and those of its additional logins below it.
+// wantedPolicy allows reading the KV secret of this Tenant, and those of its additional logins
+// below it.
 func (t *tenant) wantedPolicy() *policySpec {
-	p := &policySpec{}
+	p := &policySpec{ProviderConfigRef: composite.ConfigRef(t.spec.BaoRef.Name)}
 	paths := t.policyPaths()
 	if len(t.spec.Logins) > 0 {
 		for _, path := range t.policyPaths() {
@@ -171,24 +197,21 @@ func (t *tenant) wantedPolicy() *policySpec {
 		p.ForProvider.Policy += fmt.Sprintf("path %q {\n  capabilities = [\"read\"]\n}\n", path)
 	}
 	p.ForProvider.Policy += ownToken
-	p.ProviderConfigRef = t.baoConfig()
 	return p
 }
 
 // wantedRole lets one ServiceAccount of this namespace log in, with the policy and nothing else.
-func (t *tenant) wantedRole(c *openbaov1alpha1.AccessObservation) *roleSpec {
-	r := &roleSpec{ProviderConfigRef: t.baoConfig()}
-	r.ForProvider = roleParameters{
-		Backend:                  c.Kubernetes.AuthPath,
+func (t *tenant) wantedRole(c openbaov1alpha1.KubernetesRoles, policy string) *roleSpec {
+	return &roleSpec{ProviderConfigRef: composite.ConfigRef(t.spec.BaoRef.Name), ForProvider: roleParameters{
+		Backend:                  c.AuthPath,
 		ServiceAccountNames:      []string{t.accountName()},
-		ServiceAccountNamespaces: []string{t.subject.Namespace},
-		Audience:                 c.Kubernetes.Audience,
-		TokenTTL:                 c.Kubernetes.TokenTTLSeconds,
-		TokenMaxTTL:              c.Kubernetes.TokenTTLSeconds,
-		TokenPolicies:            []string{t.names.access},
+		ServiceAccountNamespaces: []string{t.Subject.Namespace},
+		Audience:                 c.Audience,
+		TokenTTL:                 c.TokenTTLSeconds,
+		TokenMaxTTL:              c.TokenTTLSeconds,
+		TokenPolicies:            []string{policy},
 		TokenNoDefaultPolicy:     true,
-	}
-	return r
+	}}
 }
 
 // accountName returns the ServiceAccount for the SecretStore.
@@ -196,56 +219,35 @@ func (t *tenant) accountName() string {
 	if a := t.spec.Access; a != nil && a.Kubernetes != nil && a.Kubernetes.ServiceAccountName != nil {
 		return *a.Kubernetes.ServiceAccountName
 	}
-	return t.names.accountObject
-}
-
-func (t *tenant) baoConfig() configRef {
-	return configRef{Kind: composite.ClusterProviderConfig, Name: t.spec.BaoRef.Name}
+	return t.access.account.Name
 }
 
 // accessCondition is True when the wanted access method is ready.
 func (t *tenant) accessCondition() composite.Condition {
 	const ct = v1alpha1.TypeAccessReady
-	method, mount := t.credential.method(), t.credential.record().Mount
-	no := func(reason, format string, args ...any) composite.Condition {
-		c := composite.Waiting(ct, format, args...)
-		c.Reason = reason
-		return c
-	}
+	a, mount := t.access, t.credential.KV().Mount
+	waiting := composite.Waiting(ct, "The policy, the role and the SecretStore are created after the credential is stored.")
+	c := waiting
 	switch {
-	case t.accessReady:
+	case a.ready:
 		return composite.Available(ct)
-	case method == "":
-		return composite.Waiting(ct, delivery.MessagePending)
-	case method == openbaov1alpha1.AccessNamespace:
-		return t.namespaceStore.NotReady(ct)
+	case t.accessMethod() != openbaov1alpha1.AccessKubernetes:
+		return a.namespaceStore.NamespaceCondition(ct)
 	case mount == "":
-		return composite.Waiting(ct, messageNoAccess)
 	case t.policyPaths() == nil:
-		return no(v1alpha1.ReasonPathNotExact, "An OpenBao policy cannot allow only the record %q: the mount must have only letters, digits and . _ / -, and no segment data or metadata.",
-			mount+"/"+t.credential.path)
-	case !t.ready(ResourcePolicy):
-		return notReady(ct, kindPolicy, t.access.policy)
-	case !t.ready(ResourceAuthRole):
-		return notReady(ct, kindRole, t.access.role)
-	case t.access.store != nil && len(t.access.store.Status.Conditions) > 0 && !t.access.store.Status.Ready():
-		return no(v1alpha1.ReasonStoreNotReady, "SecretStore %q cannot log in to OpenBao. The cause is in its events. ServiceAccount %q must exist. External Secrets tries again every few minutes.",
-			t.access.store.Metadata.Name, t.accountName())
+		c = composite.False(ct, v1alpha1.ReasonPathNotExact, "An OpenBao policy cannot allow only the KV secret %q: "+
+			"the mount must have only letters, digits and . _ / -, and no segment data or metadata.", mount+"/"+t.credential.Path)
+	case !a.policy.Ready():
+		// Synced comes first, because it has the error if the creation fails. Ready is Creating then.
+		c = a.policy.Condition(ct, xpv2.TypeSynced, xpv2.TypeReady)
+	case !a.role.Ready():
+		c = a.role.Condition(ct, xpv2.TypeSynced, xpv2.TypeReady)
+	case a.store.Invalid():
+		c = composite.False(ct, v1alpha1.ReasonStoreNotReady, "%s cannot log in to OpenBao. The cause is in its events. "+
+			"ServiceAccount %q must exist. External Secrets tries again every few minutes.", a.store, t.accountName())
 	}
-	return composite.Waiting(ct, messageNoAccess)
-}
-
-const messageNoAccess = "The policy, the role and the SecretStore are created after the credential is stored."
-
-// notReady returns the condition for a Policy or KubernetesAuthRole that is not ready or does not
-// exist.
-func notReady[Spec any](ct, kind string, o *composite.Object[Spec, managedStatus]) composite.Condition {
-	who := fmt.Sprintf("%s %q", kind, nameOf(o))
-	// Synced comes first, because it has the error if the creation fails. Ready is Creating then.
-	c := composite.First(ct, who, conditionsOf(o), xpv2.TypeSynced, xpv2.TypeReady)
-	switch c.Reason {
-	case v1alpha1.ReasonAvailable, v1alpha1.ReasonWaiting, string(xpv2.ReasonCreating):
-		return composite.Waiting(ct, messageNoAccess)
+	if inProgress(c) {
+		return waiting
 	}
 	return c
 }

@@ -7,79 +7,90 @@
 package tenant
 
 import (
-	corev1 "k8s.io/api/core/v1"
+	"fmt"
+
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
+	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
+
+// A tenant is a Tenant with its composed resources, during one call.
+type tenant struct {
+	*composite.Builder
+
+	in   composite.Input
+	spec v1alpha1.TenantSpec
+
+	database *pgDatabase
+	// credential is that of the owner role.
+	credential *credential
+	access     access
+	logins     []*additionalLogin
+
+	// rotationWaits says why a requested rotation has not started.
+	rotationWaits string
+	requirements  map[string]*fnv1.ResourceSelector
+}
+
+// newTenant parses a composite resource and its composed resources.
+func newTenant(in composite.Input) (*tenant, error) {
+	b, err := composite.NewBuilder(in)
+	if err != nil {
+		return nil, err
+	}
+	t := &tenant{Builder: b, in: in, database: getDatabase(b), access: getAccess(b)}
+	if t.spec, err = specOf(in.Composite, b.Subject); err != nil {
+		return nil, err
+	}
+	t.credential = t.newCredential("", names.Path(b.Subject.Namespace, b.Subject.Name), *t.spec.SecretName)
+	t.credential.verified = t.database.Status.AtProvider.CredentialVersion.KV
+	t.credential.ConflictAdvice = "create the Tenant again with another secretName."
+	for _, entry := range t.spec.Logins {
+		t.logins = append(t.logins, t.newLogin(entry))
+	}
+	return t, nil
+}
 
 // Compose returns the composed resources, the status and the conditions of a Tenant.
 func Compose(in composite.Input) (*composite.Composition, error) {
 	t, err := newTenant(in)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("composite: %w", err)
 	}
 
 	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
 	// changes nothing on the server until then.
-	if err := t.composeDatabase(); err != nil {
-		return nil, err
+	t.composeDatabase()
+	t.planRotation()
+	if t.credential.BaoSecret.Exists || t.preflightPassed() {
+		t.credential.store()
 	}
-	t.resolveLogin()
-	if t.credential.baoSecret != nil || t.preflightPassed() {
-		if err := t.credential.composeBaoSecret(); err != nil {
-			return nil, err
-		}
-	}
-	if err := t.composeAccess(); err != nil {
-		return nil, err
-	}
+	t.composeAccess()
 	// The first delivery waits for the wanted store. An existing Secret is delivered meanwhile.
-	if t.credential.externalSecret != nil || t.databaseProvisioned() && t.accessReady {
-		if err := t.credential.composeExternalSecret(); err != nil {
-			return nil, err
-		}
+	if t.credential.ExternalSecret.Exists || t.databaseProvisioned() && t.access.ready {
+		t.credential.deliver()
 	}
-
-	conditions := t.conditions()
-	cause := t.cause(conditions)
-	phase := t.phase(cause)
-	logins, err := t.composeLogins()
-	if err != nil {
-		return nil, err
+	logins := t.composeLogins()
+	t.composeRemovedLogins()
+	if t.Err != nil {
+		return nil, t.Err
 	}
-	// A condition stays when it is missing in the response.
-	if len(t.spec.Logins) > 0 || composite.HasCondition(in.Composite, v1alpha1.TypeLoginsReady) {
-		conditions = append(conditions, logins)
-	}
-	if phase == v1alpha1.PhaseReady && logins.Status != corev1.ConditionTrue {
-		// The database works. Ready waits for all logins.
-		phase, cause = v1alpha1.PhaseCredentialProjected, logins
-	}
-	ready := phase == v1alpha1.PhaseReady
-	out := &composite.Composition{
-		Resources:  t.resources,
-		Status:     t.status(phase, composite.ObservedGeneration(in.Composite, t.subject, ready)),
-		Conditions: append(conditions, composite.Availability(ready, cause)),
-		Ready:      ready,
-
-		Requirements: t.requirements,
-	}
-	out.Settle(in.Composite, t.subject)
-	return out, nil
+	return t.report(logins)
 }
 
 // preflightPassed reports whether the credential can be created: the preflight checks were
 // successful, and the connection settings are known.
 func (t *tenant) preflightPassed() bool {
 	_, known := t.consumer()
-	return known && t.databaseUpToDate && t.databaseConditions().AreTrue(postgresqlv1alpha1.TypePreflightPassed)
+	return known && t.database.Current().AreTrue(postgresqlv1alpha1.TypePreflightPassed)
 }
 
 // databaseProvisioned reports whether the credential can be delivered. It does not use Ready of the
 // PGDatabase, because that waits for the Secret.
 func (t *tenant) databaseProvisioned() bool {
-	return t.credential.stored() && t.databaseUpToDate && t.databaseConditions().AreTrue(
-		postgresqlv1alpha1.TypeRoleReady, postgresqlv1alpha1.TypeDatabaseReady, postgresqlv1alpha1.TypeExtensionsReady)
+	return t.credential.BaoSecret.Ready() &&
+		t.database.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady, postgresqlv1alpha1.TypeDatabaseReady, postgresqlv1alpha1.TypeExtensionsReady)
 }

@@ -1,13 +1,12 @@
 package tenant
 
 import (
-	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
@@ -15,7 +14,8 @@ import (
 
 // conditions returns all conditions, always in the same order.
 func (t *tenant) conditions() []composite.Condition {
-	return []composite.Condition{t.credentialCondition(), t.databaseCondition(), t.accessCondition(), t.secretProjected(), t.loginVerified()}
+	projected := t.credential.DeliveredCondition(v1alpha1.TypeSecretProjected, messageNoSecret)
+	return []composite.Condition{t.credentialCondition(), t.databaseCondition(), t.accessCondition(), projected, t.loginVerified()}
 }
 
 // Messages of steps that have not started. See composite.Waiting.
@@ -30,15 +30,7 @@ const (
 // credentialCondition is True when the credential is stored in OpenBao. Its message says why a
 // requested rotation waits. The Tenant stays Ready then, because the current credential works.
 func (t *tenant) credentialCondition() composite.Condition {
-	const ct = v1alpha1.TypeCredentialReady
-	if t.credential.conditions().None() {
-		return composite.Waiting(ct, messageNoCredential)
-	}
-	who := fmt.Sprintf("BaoSecret %q", t.credential.baoSecretName)
-	c := composite.First(ct, who, t.credential.conditions().If(t.credential.upToDate), openbaov1alpha1.TypeRecordReady, xpv2.TypeReady, xpv2.TypeSynced)
-	if c.Reason == string(xpv2.ReasonCreating) {
-		return composite.Waiting(ct, messageNoCredential)
-	}
+	c := t.credential.StoredCondition(v1alpha1.TypeCredentialReady, messageNoCredential)
 	if c.Status == corev1.ConditionTrue {
 		c.Message = t.rotationWaits
 	}
@@ -48,14 +40,13 @@ func (t *tenant) credentialCondition() composite.Condition {
 // databaseCondition is True when the role, the database and the extensions match the spec.
 func (t *tenant) databaseCondition() composite.Condition {
 	const ct = v1alpha1.TypeDatabaseReady
-	if t.databaseConditions().None() {
+	if t.database.Conditions.None() {
 		return composite.Waiting(ct, messageNoDatabase)
 	}
-	who := fmt.Sprintf("PGDatabase %q", t.database.Metadata.Name)
-	c := composite.First(ct, who, t.databaseConditions().If(t.databaseUpToDate), postgresqlv1alpha1.TypePreflightPassed, postgresqlv1alpha1.TypeRoleReady,
+	c := t.database.Condition(ct, postgresqlv1alpha1.TypePreflightPassed, postgresqlv1alpha1.TypeRoleReady,
 		postgresqlv1alpha1.TypeDatabaseReady, postgresqlv1alpha1.TypeExtensionsReady, xpv2.TypeSynced)
 	r := xpv2.ConditionReason(c.Reason)
-	if r == postgresqlv1alpha1.ReasonCredentialNotReady && t.databaseFacts().DatabaseOID > 0 {
+	if r == postgresqlv1alpha1.ReasonCredentialNotReady && t.database.Status.AtProvider.DatabaseOID > 0 {
 		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: c.Reason, Message: messageNotCompared}
 	}
 	switch r {
@@ -69,26 +60,21 @@ func (t *tenant) databaseCondition() composite.Condition {
 // loginVerified is True when a login with the credentials in the Secret succeeded.
 func (t *tenant) loginVerified() composite.Condition {
 	const ct = v1alpha1.TypeLoginVerified
-	if t.credential.externalSecret == nil || t.database == nil {
+	if !t.credential.ExternalSecret.Exists || !t.database.Exists {
 		return composite.Waiting(ct, messageNoLogin)
 	}
-	who := fmt.Sprintf("PGDatabase %q", t.database.Metadata.Name)
-	c := composite.First(ct, who, t.databaseConditions().If(t.databaseUpToDate), postgresqlv1alpha1.TypeLoginVerified)
+	c := t.database.Condition(ct, postgresqlv1alpha1.TypeLoginVerified)
 	r := xpv2.ConditionReason(c.Reason)
-	if r == postgresqlv1alpha1.ReasonPending || r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.delivered() {
+	if r == postgresqlv1alpha1.ReasonPending || r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.ExternalSecret.Ready() {
 		return composite.Waiting(ct, messageNoLogin)
 	}
 	return c
 }
 
-// secretProjected is True when External Secrets has written the Secret.
-func (t *tenant) secretProjected() composite.Condition {
-	const ct = v1alpha1.TypeSecretProjected
-	switch {
-	case !t.credential.delivery().Projection().Reported():
-		return composite.Waiting(ct, messageNoSecret)
-	case t.credential.delivered():
-		return composite.Available(ct)
-	}
-	return t.credential.delivery().Undelivered(ct)
+// inProgress reports whether a condition only says that a step waits for an earlier one.
+func inProgress(c composite.Condition) bool {
+	return slices.Contains([]xpv2.ConditionReason{
+		v1alpha1.ReasonWaiting, xpv2.ReasonCreating, postgresqlv1alpha1.ReasonPending,
+		postgresqlv1alpha1.ReasonCredentialNotReady, postgresqlv1alpha1.ReasonDatabaseNotReady, postgresqlv1alpha1.ReasonSecretNotReady,
+	}, xpv2.ConditionReason(c.Reason))
 }

@@ -49,22 +49,22 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 	case slices.Contains(needUser, xpv2.ConditionReason(cause.Reason)):
 		return v1alpha1.PhaseFailed
 	}
-	facts, said := t.databaseFacts(), t.databaseConditions()
-	database := facts.DatabaseOID > 0 || said.WasTrue(postgresqlv1alpha1.TypeDatabaseReady)
-	role := database || facts.CredentialVersion != "" || said.WasTrue(postgresqlv1alpha1.TypeRoleReady)
+	facts, conditions := t.database.Status.AtProvider, t.database.Conditions
+	database := facts.DatabaseOID > 0 || conditions.WasTrue(postgresqlv1alpha1.TypeDatabaseReady)
+	role := database || facts.CredentialVersion.ID != "" || conditions.WasTrue(postgresqlv1alpha1.TypeRoleReady)
 
 	switch {
-	case t.ready(ResourceDatabase) && t.credential.stored() && (t.accessReady || !t.needsAccess()) && t.credential.delivered():
+	case t.database.Ready() && t.credential.BaoSecret.Ready() && (t.access.ready || !t.needsAccess()) && t.credential.ExternalSecret.Ready():
 		return v1alpha1.PhaseReady
-	case t.credential.delivery().Projection().Written:
+	case t.credential.Written():
 		return v1alpha1.PhaseCredentialProjected
-	case t.credential.externalSecret != nil:
+	case t.credential.ExternalSecret.Exists:
 		return v1alpha1.PhaseExternalSecretCreated
 	case database && t.extensionsInstalled():
 		return v1alpha1.PhaseDatabaseCreated
 	case role:
 		return v1alpha1.PhaseRoleCreated
-	case t.credential.record().Version > 0:
+	case t.credential.KV().Version > 0:
 		return v1alpha1.PhaseCredentialCreated
 	}
 	return v1alpha1.PhasePlanned
@@ -74,16 +74,16 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 // mention access, that is until the first delivery: the Tenant stays ready when the administrator's
 // default changes.
 func (t *tenant) needsAccess() bool {
-	return t.spec.Access != nil || !t.credential.delivery().Projection().Written
+	return t.spec.Access != nil || !t.credential.Written()
 }
 
 // extensionsInstalled reports whether all extensions have been installed, even if the server is
 // unreachable now.
 func (t *tenant) extensionsInstalled() bool {
-	if t.databaseConditions().WasTrue(postgresqlv1alpha1.TypeExtensionsReady) {
+	if t.database.Conditions.WasTrue(postgresqlv1alpha1.TypeExtensionsReady) {
 		return true
 	}
-	installed := t.databaseFacts().Extensions
+	installed := t.database.Status.AtProvider.Extensions
 	for _, want := range t.spec.Extensions {
 		if !slices.ContainsFunc(installed, func(e postgresqlv1alpha1.ExtensionObservation) bool { return e.Name == want.Name }) {
 			return false

@@ -1,7 +1,6 @@
 package tenant
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -31,8 +30,8 @@ func alternatives(of map[string]string) string {
 	return strings.Join(slices.Sorted(maps.Keys(of)), "|")
 }
 
-// placeholderNames are the names in placeholders, with their expressions. Optional keys of the record
-// use index, which returns an empty string if the key does not exist.
+// placeholderNames are the names in placeholders, with their expressions. Optional keys of the KV
+// secret use index, which returns an empty string if the key does not exist.
 var placeholderNames = map[string]string{
 	keyHost:     ".host",
 	keyHostAddr: `(index . "hostaddr")`,
@@ -44,7 +43,8 @@ var placeholderNames = map[string]string{
 	keyURI:      ".uri",
 	"ca":        `(index . "ca.crt")`,
 	// The part of the URI after the password has the address, the database and the SSL mode.
-	"jdbc": `(printf "jdbc:postgresql://%s&user=%s&password=%s" (.uri | splitList "@" | last) (.username | ` + percentEncoded + `) (.password | ` + percentEncoded + `))`,
+	"jdbc": `(printf "jdbc:postgresql://%s&user=%s&password=%s" (.uri | splitList "@" | last) (.username | ` + percentEncoded + `) (.password | ` +
+		percentEncoded + `))`,
 	"pgpass": `(printf "%s:%s:%s:%s:%s" (.host | ` + pgpassEscaped + `) .port (.dbname | ` + pgpassEscaped + `) (.username | ` + pgpassEscaped +
 		`) (.password | ` + pgpassEscaped + `))`,
 	"dotnet": `(printf "Host=%s;Port=%s;Database=\"%s\";Username=\"%s\";Password=\"%s\";SSL Mode=%s" .host .port (.dbname | ` + dotnetQuoted +
@@ -82,29 +82,17 @@ func texts[V ~string](in map[string]V) map[string]string {
 	return out
 }
 
-// validateSecretTemplate rejects template code, and keys that the login check needs. The schema has the
-// same rules.
-func validateSecretTemplate(s *v1alpha1.SecretTemplate) error {
-	if s == nil {
-		return nil
-	}
+// secretTemplate rejects template code, and keys that the login check needs. The schema has the same
+// rules.
+func (v *validator) secretTemplate(s *v1alpha1.SecretTemplate) {
 	for _, k := range slices.Sorted(maps.Keys(s.Labels)) {
-		if strings.Contains(string(s.Labels[k]), "{{") {
-			return fmt.Errorf("spec.secretTemplate.labels.%s: must not contain placeholders", k)
-		}
+		v.require("secretTemplate.labels."+k, !strings.Contains(string(s.Labels[k]), "{{"), "must not contain placeholders")
 	}
 	for _, k := range slices.Sorted(maps.Keys(s.Annotations)) {
-		if strings.Contains(string(s.Annotations[k]), "{{") {
-			return fmt.Errorf("spec.secretTemplate.annotations.%s: must not contain placeholders", k)
-		}
+		v.require("secretTemplate.annotations."+k, !strings.Contains(string(s.Annotations[k]), "{{"), "must not contain placeholders")
 	}
 	for _, k := range slices.Sorted(maps.Keys(s.Data)) {
-		if slices.Contains(ownedKeys, k) {
-			return fmt.Errorf("spec.secretTemplate.data.%s: must not be a standard key", k)
-		}
-		if !secretValue.MatchString(string(s.Data[k])) {
-			return fmt.Errorf("spec.secretTemplate.data.%s: must have a placeholder such as {{ .uri }} after each {{", k)
-		}
+		v.require("secretTemplate.data."+k, !slices.Contains(ownedKeys, k), "must not be a standard key")
+		v.require("secretTemplate.data."+k, secretValue.MatchString(string(s.Data[k])), "must have a placeholder such as {{ .uri }} after each {{")
 	}
-	return nil
 }

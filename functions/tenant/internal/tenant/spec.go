@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
+	"github.com/ryuvia/provider-terdut/functions/internal/names"
 	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
 
@@ -33,158 +35,118 @@ var weekdays = []string{"Monday", "Tuesday", "Wednesday", "Thursday", "Friday", 
 const maxConnectionLimit = 262143
 
 // specOf returns the spec of a Tenant with defaults.
-func specOf(xr *structpb.Struct) (v1alpha1.TenantSpec, error) {
+func specOf(xr *structpb.Struct, subject composite.Subject) (v1alpha1.TenantSpec, error) {
 	own := composite.OwnSpec(xr)
 	if own == nil {
 		return v1alpha1.TenantSpec{}, errors.New("spec: required, and must be an object")
 	}
-	obj := struct {
-		Spec v1alpha1.TenantSpec `json:"spec"`
-	}{}
-	err := composite.DecodeStrict(&structpb.Struct{Fields: map[string]*structpb.Value{"spec": structpb.NewStructValue(own)}}, &obj)
-	if err != nil {
-		return v1alpha1.TenantSpec{}, err
+	var spec v1alpha1.TenantSpec
+	if err := composite.DecodeStrict(own, &spec); err != nil {
+		return spec, fmt.Errorf("spec.%w", err)
 	}
-
-	spec := obj.Spec
-	setDefaults(&spec)
+	if spec.Owner == nil && spec.Database != nil && reservedRole(*spec.Database) {
+		return spec, errors.New("spec.owner: required, because the database name is a role name that PostgreSQL reserves")
+	}
+	setDefaults(&spec, subject)
 	return spec, validate(spec)
 }
 
-func setDefaults(spec *v1alpha1.TenantSpec) {
-	if spec.ConnectionLimit == nil {
-		spec.ConnectionLimit = ptr.To[int32](defaultConnectionLimit)
+func setDefaults(spec *v1alpha1.TenantSpec, subject composite.Subject) {
+	spec.Database = cmp.Or(spec.Database, ptr.To(dbname.Default(subject.Namespace, subject.Name)))
+	spec.Owner = cmp.Or(spec.Owner, spec.Database)
+	spec.SecretName = cmp.Or(spec.SecretName, ptr.To(names.Secret(subject.Name)))
+	spec.ConnectionLimit = cmp.Or(spec.ConnectionLimit, ptr.To[int32](defaultConnectionLimit))
+	spec.DeletionPolicy = cmp.Or(spec.DeletionPolicy, commonv1alpha1.DeletionRetain)
+	spec.InstanceRef.Name = cmp.Or(spec.InstanceRef.Name, defaultConfig)
+	spec.BaoRef.Name = cmp.Or(spec.BaoRef.Name, defaultConfig)
+	spec.SecretStoreRef.Kind = cmp.Or(spec.SecretStoreRef.Kind, delivery.SharedStore.Kind)
+	spec.SecretStoreRef.Name = cmp.Or(spec.SecretStoreRef.Name, delivery.SharedStore.Name)
+	for i, e := range spec.Extensions {
+		spec.Extensions[i].Schema = cmp.Or(e.Schema, defaultSchema)
 	}
-	def := func(s *string, value string) {
-		if *s == "" {
-			*s = value
-		}
-	}
-	def(&spec.InstanceRef.Name, defaultConfig)
-	def(&spec.BaoRef.Name, defaultConfig)
-	def(&spec.SecretStoreRef.Kind, delivery.SharedStore.Kind)
-	def(&spec.SecretStoreRef.Name, delivery.SharedStore.Name)
-	for i := range spec.Extensions {
-		def(&spec.Extensions[i].Schema, defaultSchema)
-	}
-	for i := range spec.Logins {
-		if spec.Logins[i].ConnectionLimit == nil {
-			spec.Logins[i].ConnectionLimit = ptr.To[int32](defaultConnectionLimit)
-		}
-	}
-	if spec.DeletionPolicy == "" {
-		spec.DeletionPolicy = commonv1alpha1.DeletionRetain
+	for i, l := range spec.Logins {
+		spec.Logins[i].ConnectionLimit = cmp.Or(l.ConnectionLimit, ptr.To[int32](defaultConnectionLimit))
+		spec.Logins[i].SecretName = cmp.Or(l.SecretName, ptr.To(names.LoginSecret(subject.Name, l.Name)))
 	}
 }
 
 // validate rejects values for which the API server would reject a composed resource.
 func validate(spec v1alpha1.TenantSpec) error {
-	if err := validateIdentifier("spec.database", spec.Database); err != nil {
-		return err
-	}
-	if err := validateIdentifier("spec.owner", spec.Owner); err != nil {
-		return err
-	}
-	if spec.Owner == nil && spec.Database != nil && reservedRole(*spec.Database) {
-		return errors.New("spec.owner: required, because the database name is a role name that PostgreSQL reserves")
-	}
-	if spec.SecretName != nil {
-		if errs := validation.IsDNS1123Subdomain(*spec.SecretName); len(errs) > 0 {
-			return fmt.Errorf("spec.secretName: %s", errs[0])
-		}
-	}
-	if err := validateSecretTemplate(spec.SecretTemplate); err != nil {
-		return err
-	}
-	if p := spec.DeletionPolicy; p != commonv1alpha1.DeletionRetain && p != commonv1alpha1.DeletionDelete {
-		return errors.New("spec.deletionPolicy: must be Retain or Delete")
-	}
-	if k := spec.SecretStoreRef.Kind; k != delivery.SharedStore.Kind && k != delivery.StoreKind {
-		return errors.New("spec.secretStoreRef.kind: must be ClusterSecretStore or SecretStore")
-	}
+	v := &validator{}
+	v.identifier("database", *spec.Database)
+	v.identifier("owner", *spec.Owner)
+	v.name("secretName", validation.IsDNS1123Subdomain(*spec.SecretName))
+	v.connectionLimit("connectionLimit", *spec.ConnectionLimit)
+	policy, kind := spec.DeletionPolicy, spec.SecretStoreRef.Kind
+	v.require("deletionPolicy", policy == commonv1alpha1.DeletionRetain || policy == commonv1alpha1.DeletionDelete, "must be Retain or Delete")
+	v.require("secretStoreRef.kind", kind == delivery.SharedStore.Kind || kind == delivery.StoreKind, "must be ClusterSecretStore or SecretStore")
 	if a := spec.Access; a != nil {
-		if (a.Kubernetes == nil) == (a.Shared == nil) {
-			return errors.New("spec.access: set exactly one of kubernetes and shared")
-		}
+		v.require("access", (a.Kubernetes == nil) != (a.Shared == nil), "set exactly one of kubernetes and shared")
 		if k := a.Kubernetes; k != nil && k.ServiceAccountName != nil {
-			if errs := validation.IsDNS1123Subdomain(*k.ServiceAccountName); len(errs) > 0 {
-				return fmt.Errorf("spec.access.kubernetes.serviceAccountName: %s", errs[0])
-			}
+			v.name("access.kubernetes.serviceAccountName", validation.IsDNS1123Subdomain(*k.ServiceAccountName))
 		}
 	}
-	if err := validateRotation(spec.Rotation); err != nil {
-		return err
+	if spec.SecretTemplate != nil {
+		v.secretTemplate(spec.SecretTemplate)
 	}
-	if l := *spec.ConnectionLimit; l < -1 || l > maxConnectionLimit {
-		return fmt.Errorf("spec.connectionLimit: must be from -1 to %d", maxConnectionLimit)
+	if r := spec.Rotation; r != nil && r.Window != nil {
+		v.window(r.Window)
 	}
-	seen := make(map[string]bool, len(spec.Extensions))
+	seen := map[string]bool{}
 	for i, e := range spec.Extensions {
-		if e.Name == "" {
-			return fmt.Errorf("spec.extensions[%d].name: required", i)
-		}
-		if seen[e.Name] {
-			return fmt.Errorf("spec.extensions[%d].name: must not repeat", i)
-		}
+		path := fmt.Sprintf("extensions[%d].name", i)
+		v.require(path, e.Name != "", "required")
+		v.require(path, !seen[e.Name], "must not repeat")
 		seen[e.Name] = true
 	}
-	return validateLogins(spec.Logins)
+	v.logins(spec.Logins)
+	return v.err
 }
 
-func validateLogins(logins []v1alpha1.TenantLogin) error {
-	seen := make(map[string]bool, len(logins))
+// A validator keeps the error of the first invalid field. Paths are relative to the spec.
+type validator struct{ err error }
+
+func (v *validator) require(path string, valid bool, rule string) {
+	if !valid && v.err == nil {
+		v.err = fmt.Errorf("spec.%s: %s", path, rule)
+	}
+}
+
+func (v *validator) name(path string, violations []string) {
+	v.require(path, len(violations) == 0, strings.Join(violations, "; "))
+}
+
+func (v *validator) identifier(path, name string) {
+	v.require(path, name != "" && len(name) <= dbname.MaxLength, fmt.Sprintf("must be from 1 to %d bytes", dbname.MaxLength))
+	v.require(path, !strings.ContainsRune(name, 0), "must not contain NUL")
+}
+
+func (v *validator) connectionLimit(path string, n int32) {
+	v.require(path, n >= -1 && n <= maxConnectionLimit, fmt.Sprintf("must be from -1 to %d", maxConnectionLimit))
+}
+
+func (v *validator) logins(logins []v1alpha1.TenantLogin) {
+	levels := []postgresqlv1alpha1.LoginAccess{postgresqlv1alpha1.AccessReadOnly, postgresqlv1alpha1.AccessReadWrite, postgresqlv1alpha1.AccessOwner}
+	seen := map[string]bool{}
 	for i, l := range logins {
-		path := fmt.Sprintf("spec.logins[%d]", i)
-		if errs := validation.IsDNS1123Label(l.Name); len(errs) > 0 {
-			return fmt.Errorf("%s.name: %s", path, errs[0])
-		}
-		if seen[l.Name] {
-			return fmt.Errorf("%s.name: must not repeat", path)
-		}
+		path := fmt.Sprintf("logins[%d].", i)
+		v.name(path+"name", validation.IsDNS1123Label(l.Name))
+		v.require(path+"name", !seen[l.Name], "must not repeat")
 		seen[l.Name] = true
-		if l.Access != postgresqlv1alpha1.AccessReadOnly && l.Access != postgresqlv1alpha1.AccessReadWrite && l.Access != postgresqlv1alpha1.AccessOwner {
-			return fmt.Errorf("%s.access: must be ReadOnly, ReadWrite or Owner", path)
-		}
-		if n := *l.ConnectionLimit; n < -1 || n > maxConnectionLimit {
-			return fmt.Errorf("%s.connectionLimit: must be from -1 to %d", path, maxConnectionLimit)
-		}
-		if l.SecretName != nil {
-			if errs := validation.IsDNS1123Subdomain(*l.SecretName); len(errs) > 0 {
-				return fmt.Errorf("%s.secretName: %s", path, errs[0])
-			}
-		}
+		v.require(path+"access", slices.Contains(levels, l.Access), "must be ReadOnly, ReadWrite or Owner")
+		v.connectionLimit(path+"connectionLimit", *l.ConnectionLimit)
+		v.name(path+"secretName", validation.IsDNS1123Subdomain(*l.SecretName))
 	}
-	return nil
 }
 
-func validateRotation(r *v1alpha1.TenantRotation) error {
-	if r == nil || r.Window == nil {
-		return nil
+func (v *validator) window(w *v1alpha1.RotationWindow) {
+	_, err := time.Parse("15:04", w.Start)
+	v.require("rotation.window.start", err == nil, "must be a time like 02:30")
+	d := w.Duration
+	v.require("rotation.window.duration", d == nil || d.Duration >= time.Hour && d.Duration <= 24*time.Hour, "must be from 1h to 24h")
+	for i, day := range w.Days {
+		v.require(fmt.Sprintf("rotation.window.days[%d]", i), slices.Contains(weekdays, day), "must be a day of the week like Monday")
 	}
-	if _, err := time.Parse("15:04", r.Window.Start); err != nil {
-		return errors.New("spec.rotation.window.start: must be a time like 02:30")
-	}
-	if d := r.Window.Duration; d != nil && (d.Duration < time.Hour || d.Duration > 24*time.Hour) {
-		return errors.New("spec.rotation.window.duration: must be from 1h to 24h")
-	}
-	for i, day := range r.Window.Days {
-		if !slices.Contains(weekdays, day) {
-			return fmt.Errorf("spec.rotation.window.days[%d]: must be a day of the week like Monday", i)
-		}
-	}
-	return nil
-}
-
-func validateIdentifier(path string, name *string) error {
-	switch {
-	case name == nil:
-		return nil
-	case *name == "" || len(*name) > dbname.MaxLength:
-		return fmt.Errorf("%s: must be from 1 to %d bytes", path, dbname.MaxLength)
-	case strings.ContainsRune(*name, 0):
-		return fmt.Errorf("%s: must not contain NUL", path)
-	}
-	return nil
 }
 
 // reservedRole reports whether PostgreSQL reserves a role name, see CREATE ROLE in its

@@ -1,62 +1,95 @@
 package tenant
 
 import (
-	"cmp"
+	"fmt"
+	"slices"
 	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// status returns the status of the Tenant.
-func (t *tenant) status(phase v1alpha1.TenantPhase, generation int64) map[string]any {
+// report returns the composed resources with the status and the conditions of the Tenant.
+func (t *tenant) report(logins composite.Condition) (*composite.Composition, error) {
+	xr, conditions := t.in.Composite, t.conditions()
+	cause := t.cause(conditions)
+	status := t.status(t.phase(cause))
+	// Crossplane keeps a condition that is missing in the response.
+	if len(t.logins) > 0 || composite.HasCondition(xr, v1alpha1.TypeLoginsReady) {
+		conditions = append(conditions, logins)
+	}
+	if status.Phase == v1alpha1.PhaseReady && logins.Status != corev1.ConditionTrue {
+		// The database works. Ready waits for all logins.
+		status.Phase, cause = v1alpha1.PhaseCredentialProjected, logins
+	}
+	ready := status.Phase == v1alpha1.PhaseReady
+	status.ObservedGeneration = composite.ObservedGeneration(xr, t.Subject, ready)
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(status)
+	if err != nil {
+		return nil, fmt.Errorf("cannot render status: %w", err)
+	}
+	out := &composite.Composition{
+		Resources:    t.Resources,
+		Status:       fields,
+		Conditions:   append(conditions, composite.Availability(ready, cause)),
+		Ready:        ready,
+		Requirements: t.requirements,
+	}
+	out.Settle(xr, t.Subject)
+	// Settle can keep the previous status, but Retain must not stay when it is no longer true.
+	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
+		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
+	}
+	return out, nil
+}
+
+func (t *tenant) status(phase v1alpha1.TenantPhase) *v1alpha1.TenantStatus {
+	c, facts := t.credential, t.database.Status.AtProvider
 	consumer, known := t.consumer()
 	if !known {
 		// Keep the previous connection settings.
-		port, _ := strconv.ParseInt(t.credential.value(keyPort), 10, 32) // Zero is left out below.
-		consumer.Host, consumer.HostAddr, consumer.Port = t.credential.value(keyHost), t.credential.value(keyHostAddr), int32(port)
+		port, _ := strconv.ParseInt(c.value(keyPort), 10, 32) // Zero is left out.
+		consumer.Host, consumer.HostAddr, consumer.Port = c.value(keyHost), c.value(keyHostAddr), int32(port)
 	}
-
-	s := map[string]any{
-		"phase":              string(phase),
-		"database":           t.names.database,
-		"owner":              t.names.owner,
-		"secretRef":          map[string]any{"name": t.credential.secret},
-		"observedGeneration": generation,
+	s := &v1alpha1.TenantStatus{
+		Phase:          phase,
+		Database:       *t.spec.Database,
+		Owner:          *t.spec.Owner,
+		Host:           consumer.Host,
+		HostAddr:       consumer.HostAddr,
+		Port:           consumer.Port,
+		SecretRef:      &commonv1alpha1.LocalSecretReference{Name: c.Secret},
+		KVURL:          c.KV().URL,
+		DeletionPolicy: t.deletionPolicy(),
 	}
-	optional := map[string]string{
-		"host":           consumer.Host,
-		"hostaddr":       consumer.HostAddr,
-		"kvURL":          t.credential.record().URL,
-		"deletionPolicy": string(t.deletionPolicy()),
+	for _, e := range facts.Extensions {
+		s.Extensions = append(s.Extensions, e.Name)
 	}
-	for k, v := range optional {
-		if v != "" {
-			s[k] = v
+	if created := t.createdTime(); !created.IsZero() && facts.Login != "" {
+		s.Credential = &v1alpha1.TenantCredential{Username: facts.Login, CreatedTime: &metav1.Time{Time: created}, Previous: facts.PreviousLogin}
+		if at := t.rotationTime(); !at.IsZero() {
+			s.Credential.RotationTime = &metav1.Time{Time: at}
 		}
-	}
-	if c := t.credentialStatus(); c != nil {
-		s["credential"] = c
-	}
-	if installed := t.databaseFacts().Extensions; len(installed) > 0 {
-		names := make([]any, len(installed))
-		for i, e := range installed {
-			names[i] = e.Name
-		}
-		s["extensions"] = names
-	}
-	if consumer.Port > 0 {
-		s["port"] = consumer.Port
 	}
 	return s
 }
 
-// deletionPolicy returns the policy that applies if the Tenant is deleted now. It is Delete only if
-// both the PGDatabase and the BaoSecret have reported it, because a change of the spec takes time.
+// deletionPolicy returns Delete if deleting the Tenant now could delete anything: a managed resource
+// has this policy, or gets it with this response.
 func (t *tenant) deletionPolicy() commonv1alpha1.DeletionPolicy {
-	database, record := t.databaseFacts().DeletionPolicy, t.credential.record().DeletionPolicy
-	if database != "" && record != "" && database != record {
-		return commonv1alpha1.DeletionRetain
+	policies := []commonv1alpha1.DeletionPolicy{
+		t.spec.DeletionPolicy, t.database.Spec.ForProvider.DeletionPolicy, t.credential.BaoSecret.Spec.ForProvider.DeletionPolicy,
 	}
-	return cmp.Or(database, record)
+	for _, l := range t.logins {
+		policies = append(policies, l.role.Spec.ForProvider.DeletionPolicy, l.BaoSecret.Spec.ForProvider.DeletionPolicy)
+	}
+	if slices.Contains(policies, commonv1alpha1.DeletionDelete) {
+		return commonv1alpha1.DeletionDelete
+	}
+	return commonv1alpha1.DeletionRetain
 }

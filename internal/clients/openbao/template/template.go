@@ -1,4 +1,4 @@
-// Package template renders values that contain other values of a record, such as connection
+// Package template renders values that contain other values of a KV secret, such as connection
 // strings.
 //
 // It supports a part of text/template: text, {{ .key }}, {{ index . "key" }} and a list of
@@ -26,13 +26,7 @@ var ErrExecute = errors.New("template cannot be executed: a key that it names is
 
 var errTooLarge = errors.New("output is too large")
 
-// Check validates a template.
-func Check(text string) error {
-	_, err := compile(text)
-	return err
-}
-
-// Render executes a template with values by key. It returns the error of Check, or ErrExecute.
+// Render executes a template with values by key. A valid template can only fail with ErrExecute.
 func Render(text string, data map[string]string) (string, error) {
 	t, err := compile(text)
 	if err != nil {

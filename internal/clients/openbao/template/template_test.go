@@ -87,7 +87,7 @@ func TestRender(t *testing.T) {
 	}
 }
 
-func TestCheck(t *testing.T) {
+func Testcompile(t *testing.T) {
 	cases := map[string]string{
 		"Empty":        "",
 		"Unknown":      `{{ env "HOME" }}`,
@@ -112,8 +112,8 @@ func TestCheck(t *testing.T) {
 	}
 	for name, text := range cases {
 		t.Run(name, func(t *testing.T) {
-			if err := Check(text); err == nil {
-				t.Error("Check(...): want an error")
+			if _, err := compile(text); err == nil {
+				t.Error("compile(...): want an error")
 			}
 			if _, err := Render(text, map[string]string{}); err == nil || errors.Is(err, ErrExecute) {
 				t.Error("Render(...): want the error of Check")
@@ -122,9 +122,9 @@ func TestCheck(t *testing.T) {
 	}
 
 	t.Run("Line", func(t *testing.T) {
-		err := Check("a\nb\n{{ nope }}")
+		_, err := compile("a\nb\n{{ nope }}")
 		if err == nil || !strings.Contains(err.Error(), "line 3") {
-			t.Errorf("Check(...): want an error with line 3, got: %v", err)
+			t.Errorf("compile(...): want an error with line 3, got: %v", err)
 		}
 	})
 }
@@ -134,7 +134,8 @@ func TestCheck(t *testing.T) {
 func FuzzRender(f *testing.F) {
 	for _, s := range []string{
 		`{{ .password }}`, `{{ .password.x }}`, `{{ uriUser . }}`, `{{ index . .password }}`, `{{ index .password "x" }}`, `{{ base64 .password . }}`,
-		`{{ toJson .password | uriQuery }}`, `{{ .password | index . }}`, `{{ if`, `{{ "\x" }}`, `{{`, `{{ .password`, "{{ `raw` }}", `{{ index . (toJson .password) }}`,
+		`{{ toJson .password | uriQuery }}`, `{{ .password | index . }}`, `{{ if`, `{{ "\x" }}`, `{{`, `{{ .password`, "{{ `raw` }}",
+		`{{ index . (toJson .password) }}`,
 		`{{ template .password }}`, `{{ break }}`, `{{ 'x' }}`, `{{ nil }}`, `{{ .nope | base64 .password }}`,
 	} {
 		f.Add(s)
@@ -153,7 +154,7 @@ func FuzzRender(f *testing.F) {
 				t.Error("the error contains the value")
 			}
 		}
-		if checked := Check(text); checked == nil && !errors.Is(err, ErrExecute) {
+		if _, checked := compile(text); checked == nil && !errors.Is(err, ErrExecute) {
 			t.Error("Render returned another error than Check")
 		}
 	})

@@ -1,14 +1,13 @@
 // Package access reconciles Policies, KubernetesAuthRoles and AppRoles.
 //
 // upjet compares the spec with OpenBao and writes the changes, through the Terraform provider in
-// internal/terraform. This package adds ownership, condition reasons and the order of deletions. It
-// keeps no Terraform state: each reconcile reads the server.
+// internal/terraform. This package adds ownership and condition reasons. It keeps no Terraform
+// state: each reconcile reads the server.
 package access
 
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -21,12 +20,8 @@ import (
 	upjet "github.com/crossplane/upjet/v2/pkg/controller"
 	"github.com/crossplane/upjet/v2/pkg/resource"
 	upjetterraform "github.com/crossplane/upjet/v2/pkg/terraform"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	accessv1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/access/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
@@ -85,30 +80,7 @@ func setupKind[T Object](mgr ctrl.Manager, o setup.Options, object T, list xpres
 			connect.KindProviderConfig:        &v1alpha1.ProviderConfig{},
 			connect.KindClusterProviderConfig: &v1alpha1.ClusterProviderConfig{},
 		}),
-		watchRecords(kube, newList),
 	)
-}
-
-// watchRecords reconciles the deleted objects of a composite when a BaoSecret of the same composite
-// is removed.
-func watchRecords(kube client.Reader, newList func() xpresource.ManagedList) func(*builder.Builder) {
-	siblings := func(ctx context.Context, o client.Object) []reconcile.Request {
-		ref := metav1.GetControllerOf(o)
-		if ref == nil {
-			return nil
-		}
-		l := newList()
-		if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace())); err != nil {
-			return nil
-		}
-		return setup.Keys(slices.DeleteFunc(l.GetItems(), func(mg xpresource.Managed) bool {
-			c := metav1.GetControllerOf(mg)
-			return c == nil || c.UID != ref.UID || !meta.WasDeleted(mg)
-		})...)
-	}
-	return func(b *builder.Builder) {
-		b.Watches(&v1alpha1.BaoSecret{}, handler.EnqueueRequestsFromMapFunc(siblings), builder.WithPredicates(setup.OnlyDeletes()))
-	}
 }
 
 type connector[T Object] struct {
@@ -125,7 +97,8 @@ type connector[T Object] struct {
 
 // NewConnector returns the connector of a kind. The live reader must not use a cache, because it
 // checks whether owners exist.
-func NewConnector[T Object](o setup.Options, r *upjetconfig.Resource, kube client.Client, live client.Reader, e event.Recorder) managed.TypedExternalConnector[T] {
+func NewConnector[T Object](o setup.Options, r *upjetconfig.Resource, kube client.Client, live client.Reader,
+	e event.Recorder) managed.TypedExternalConnector[T] {
 	log := o.Logger
 	if log == nil {
 		log = logging.NewNopLogger()

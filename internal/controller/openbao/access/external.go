@@ -2,13 +2,10 @@ package access
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -29,8 +26,6 @@ type external[T Object] struct {
 	renamed error
 }
 
-var upToDate = managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}
-
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		return e.observeDeleted(ctx, mg)
@@ -43,7 +38,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	case r == v1alpha1.ReasonConflict || r == v1alpha1.ReasonExternalNameChanged:
 		// Only a user can resolve this, so it is not retried with a backoff.
 		setup.Report(mg, e.recorder, setup.NotReady(r, err.Error()))
-		return upToDate, nil
+		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	case err != nil:
 		return o, err
 	case !o.ResourceExists:
@@ -83,9 +78,6 @@ func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate,
 }
 
 func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
-	if inUse, err := e.inUse(ctx, mg); err != nil || inUse {
-		return managed.ExternalDelete{}, err
-	}
 	d, err := e.upjet.Delete(ctx, mg)
 	return d, e.cause(err)
 }
@@ -97,15 +89,9 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 	if meta.GetExternalName(mg) == "" {
 		return managed.ExternalObservation{}, nil
 	}
-	if inUse, err := e.inUse(ctx, mg); err != nil || inUse {
-		return upToDate, err
-	}
 	o, err := e.observe(ctx, mg)
-	switch {
-	case openbao.IsMountNotFound(err), openbao.IsInvalid(err), openbao.IsPermissionDenied(err) && neverCreated(mg):
+	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || openbao.IsPermissionDenied(err) && neverCreated(mg) {
 		return managed.ExternalObservation{}, nil
-	case err == nil && !o.ResourceExists:
-		e.owners.Forget(mg)
 	}
 	return o, err
 }
@@ -113,30 +99,8 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 // neverCreated reports whether no create was started. The runtime records the start in an
 // annotation.
 func neverCreated(mg Object) bool {
-	return mg.GetID() == "" && meta.GetExternalCreatePending(mg).IsZero() && meta.GetExternalCreateSucceeded(mg).IsZero() && meta.GetExternalCreateFailed(mg).IsZero()
-}
-
-// inUse reports whether a BaoSecret of the same composite still exists. When a composite is
-// deleted, the access to a record is deleted after the record, so that the deletion policy of the
-// record is applied first.
-func (e *external[T]) inUse(ctx context.Context, mg T) (bool, error) {
-	ref := metav1.GetControllerOf(mg)
-	if ref == nil {
-		return false, nil
-	}
-	if alive, err := e.owners.Alive(ctx, mg); err != nil || alive {
-		return false, err
-	}
-	l := &v1alpha1.BaoSecretList{}
-	if err := e.kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
-		return false, fmt.Errorf("cannot list BaoSecrets: %w", err)
-	}
-	for i := range l.Items {
-		if c := metav1.GetControllerOf(&l.Items[i]); c != nil && c.UID == ref.UID {
-			return true, nil
-		}
-	}
-	return false, nil
+	return mg.GetID() == "" && meta.GetExternalCreatePending(mg).IsZero() && meta.GetExternalCreateSucceeded(mg).IsZero() &&
+		meta.GetExternalCreateFailed(mg).IsZero()
 }
 
 // cause returns the error of the server that caused an error of upjet.

@@ -3,16 +3,15 @@ package access
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 
-	accessv1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/access/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao/baosecret"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+	terraform "github.com/ryuvia/provider-terdut/internal/terraform/openbao"
 )
 
 // setExternalName sets the external name if it is missing.
@@ -27,8 +26,7 @@ func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI)
 	case err != nil:
 		return connect.WithReason(err, baosecret.ReasonOf(err))
 	case previous == "" && name == "":
-		// A namespace has no dots, so the default is unique. Composed resources have names with
-		// another prefix.
+		// A namespace has no dots, so the default is unique.
 		return setup.SetExternalName(ctx, c.kube, mg, "terdut."+mg.GetNamespace()+"."+mg.GetName())
 	case previous == "":
 		return nil
@@ -38,29 +36,21 @@ func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI)
 	case name == "":
 		return setup.SetExternalName(ctx, c.kube, mg, previous)
 	}
-	err = fmt.Errorf("the external name cannot be changed from %q to %q: revert the annotation %s, or create another object", previous, name, meta.AnnotationKeyExternalName)
+	err = fmt.Errorf("the external name cannot be changed from %q to %q: revert the annotation %s, or create another object", previous, name,
+		meta.AnnotationKeyExternalName)
 	return connect.WithReason(err, v1alpha1.ReasonExternalNameChanged)
 }
 
 // previousName returns the name in the status if it differs from the external name, and the policy
 // or role with that name still exists and belongs to the object.
 func previousName(ctx context.Context, mg Object, api *ownedAPI) (string, error) {
-	id := mg.GetID()
-	i := strings.LastIndex(id, "/")
-	mount, name := id[:max(i, 0)], id[i+1:]
+	object := openbao.ObjectWithID(terraform.KindOf(mg.GetTerraformResourceType()), mg.GetID())
+	name := object.Name
 	if name == "" || name == meta.GetExternalName(mg) || setup.OnlyObserves(mg) {
 		return "", nil
 	}
 	held := &ownedAPI{API: api.API, mark: api.mark, mode: modeDelete}
-	var err error
-	switch mg.(type) {
-	case *accessv1alpha1.Policy:
-		_, err = held.ReadPolicy(ctx, name)
-	case *accessv1alpha1.KubernetesAuthRole:
-		_, err = held.ReadKubernetesAuthRole(ctx, mount, name)
-	case *accessv1alpha1.AppRole:
-		_, err = held.ReadAppRoleRole(ctx, mount, name)
-	}
+	_, err := held.ReadObject(ctx, object)
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		return "", nil
 	}

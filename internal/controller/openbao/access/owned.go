@@ -42,31 +42,29 @@ func parseMark(s string) *mark {
 	return &mark{controlPlane: parts[0], ownerUID: parts[1], holder: parts[2], namespace: parts[3], name: parts[4]}
 }
 
-// splitPolicy returns the text of a policy without its mark, and the mark.
-func splitPolicy(text string) (string, *mark) {
-	first, rest, _ := strings.Cut(text, "\n")
-	if m := parseMark(strings.TrimPrefix(first, "# ")); m != nil {
-		return rest, m
-	}
-	return text, nil
-}
-
-// splitTokenPolicies returns the token policies of a role without marks, and the mark. A role with
-// several marks has no owner.
-func splitTokenPolicies(policies []string) ([]string, *mark) {
-	var rest []string
-	var marks []*mark
-	for _, p := range policies {
-		if m := parseMark(p); m != nil {
-			marks = append(marks, m)
-		} else {
-			rest = append(rest, p)
+// removeMark removes the marks from the settings of an object, and returns its mark or nil. A role
+// with several marks has no owner.
+func removeMark(kind openbao.Kind, s openbao.Settings) *mark {
+	if kind == openbao.KindPolicy {
+		first, rest, _ := strings.Cut(s.Text("policy"), "\n")
+		m := parseMark(strings.TrimPrefix(first, "# "))
+		if m != nil {
+			s["policy"] = rest
 		}
+		return m
 	}
+	var marks []*mark
+	s["token_policies"] = slices.DeleteFunc(s.List("token_policies"), func(policy string) bool {
+		m := parseMark(policy)
+		if m != nil {
+			marks = append(marks, m)
+		}
+		return m != nil
+	})
 	if len(marks) != 1 {
-		return rest, nil
+		return nil
 	}
-	return rest, marks[0]
+	return marks[0]
 }
 
 // A mode is what a managed resource can do with an object that it does not own.
@@ -110,37 +108,51 @@ func (o *ownedAPI) keep(err error) error {
 	return err
 }
 
-// read returns the error of a read, or an error if the managed resource cannot use the object with
-// the mark m.
-func (o *ownedAPI) read(path string, m *mark, err error) error {
-	switch {
-	case err != nil || o.mode == modeObserve:
-		return o.keep(err)
-	case o.mode == modeDelete:
+// ReadObject implements terraform.API.
+func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openbao.Settings, error) {
+	s, err := o.API.ReadObject(ctx, object)
+	if err != nil {
+		return nil, o.keep(err)
+	}
+	switch m := removeMark(object.Kind, s); o.mode {
+	case modeObserve:
+	case modeDelete:
 		if m == nil || m.holder != o.mark.holder || m.controlPlane != o.mark.controlPlane {
 			err = &openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"}
 		}
-		return o.keep(err)
+	case modeManage:
+		o.outdated = m == nil || *m != o.mark
+		if o.outdated && !o.canAdopt(m, object.Path()) {
+			err = connect.WithReason(errors.New(o.conflict(m, object.Path())), v1alpha1.ReasonConflict)
+		}
 	}
-	o.outdated = m == nil || *m != o.mark
-	if o.outdated && !o.canAdopt(m, path) {
-		return o.keep(connect.WithReason(errors.New(o.conflict(m, path)), v1alpha1.ReasonConflict))
-	}
-	return o.keep(nil)
+	return s, o.keep(err)
 }
 
-// write calls write if the object can be written. The error is the result of reading it.
-func (o *ownedAPI) write(err error, write func() error) error {
-	if err != nil && !openbao.IsNotFound(err) {
+// WriteObject implements terraform.API. It adds the mark to the settings.
+func (o *ownedAPI) WriteObject(ctx context.Context, object openbao.Object, s openbao.Settings) error {
+	switch {
+	case object.Kind != openbao.KindPolicy:
+		removeMark(object.Kind, s)
+		s["token_policies"] = append(s.List("token_policies"), o.mark.String())
+	case strings.HasPrefix(object.Name, markPrefix):
+		return o.keep(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix})
+	case strings.HasPrefix(strings.TrimSpace(s.Text("policy")), "{"):
+		return o.keep(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"})
+	default:
+		s["policy"] = "# " + o.mark.String() + "\n" + s.Text("policy")
+	}
+	if _, err := o.ReadObject(ctx, object); err != nil && !openbao.IsNotFound(err) {
 		return err
 	}
-	return o.keep(write())
+	return o.keep(o.API.WriteObject(ctx, object, s))
 }
 
-// remove calls remove if the object exists. The error is the result of reading it.
-func (o *ownedAPI) remove(err error, remove func() error) error {
+// DeleteObject implements terraform.API. If an auth method is not mounted, its roles do not exist.
+func (o *ownedAPI) DeleteObject(ctx context.Context, object openbao.Object) error {
+	_, err := o.ReadObject(ctx, object)
 	if err == nil {
-		err = remove()
+		err = o.API.DeleteObject(ctx, object)
 	}
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		err = nil
@@ -174,85 +186,4 @@ func (o *ownedAPI) conflict(m *mark, path string) string {
 	a := v1alpha1.Adoption{Path: path, AdoptionTarget: commonv1alpha1.AdoptionTarget{From: from, To: o.mark.namespace + "/" + o.mark.name}}
 	return fmt.Sprintf("%q %s: use another external name, or ask an administrator to add %s under spec.adoptions of the provider config",
 		path, owner, connect.AdoptionEntry(a))
-}
-
-// ReadPolicy implements terraform.API.
-func (o *ownedAPI) ReadPolicy(ctx context.Context, name string) (string, error) {
-	text, err := o.API.ReadPolicy(ctx, name)
-	text, m := splitPolicy(text)
-	return text, o.read("sys/policies/acl/"+name, m, err)
-}
-
-// WritePolicy implements terraform.API.
-func (o *ownedAPI) WritePolicy(ctx context.Context, name, text string) error {
-	if strings.HasPrefix(name, markPrefix) {
-		return o.keep(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix})
-	}
-	if strings.HasPrefix(strings.TrimSpace(text), "{") {
-		return o.keep(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"})
-	}
-	_, err := o.ReadPolicy(ctx, name)
-	return o.write(err, func() error { return o.API.WritePolicy(ctx, name, "# "+o.mark.String()+"\n"+text) })
-}
-
-// DeletePolicy implements terraform.API.
-func (o *ownedAPI) DeletePolicy(ctx context.Context, name string) error {
-	_, err := o.ReadPolicy(ctx, name)
-	return o.remove(err, func() error { return o.API.DeletePolicy(ctx, name) })
-}
-
-// ReadKubernetesAuthRole implements terraform.API.
-func (o *ownedAPI) ReadKubernetesAuthRole(ctx context.Context, mount, name string) (*openbao.KubernetesAuthRole, error) {
-	role, err := o.API.ReadKubernetesAuthRole(ctx, mount, name)
-	if err != nil {
-		return nil, o.keep(err)
-	}
-	policies, m := splitTokenPolicies(role.TokenPolicies)
-	role.TokenPolicies = policies
-	return role, o.read(rolePath(mount, name), m, nil)
-}
-
-// WriteKubernetesAuthRole implements terraform.API.
-func (o *ownedAPI) WriteKubernetesAuthRole(ctx context.Context, mount, name string, role openbao.KubernetesAuthRole) error {
-	_, err := o.ReadKubernetesAuthRole(ctx, mount, name)
-	role.TokenPolicies = o.markTokenPolicies(role.TokenPolicies)
-	return o.write(err, func() error { return o.API.WriteKubernetesAuthRole(ctx, mount, name, role) })
-}
-
-// DeleteKubernetesAuthRole implements terraform.API.
-func (o *ownedAPI) DeleteKubernetesAuthRole(ctx context.Context, mount, name string) error {
-	_, err := o.ReadKubernetesAuthRole(ctx, mount, name)
-	return o.remove(err, func() error { return o.API.DeleteKubernetesAuthRole(ctx, mount, name) })
-}
-
-// ReadAppRoleRole implements terraform.API.
-func (o *ownedAPI) ReadAppRoleRole(ctx context.Context, mount, name string) (*openbao.AppRoleRole, error) {
-	role, err := o.API.ReadAppRoleRole(ctx, mount, name)
-	if err != nil {
-		return nil, o.keep(err)
-	}
-	policies, m := splitTokenPolicies(role.TokenPolicies)
-	role.TokenPolicies = policies
-	return role, o.read(rolePath(mount, name), m, nil)
-}
-
-// WriteAppRoleRole implements terraform.API.
-func (o *ownedAPI) WriteAppRoleRole(ctx context.Context, mount, name string, role openbao.AppRoleRole) error {
-	_, err := o.ReadAppRoleRole(ctx, mount, name)
-	role.TokenPolicies = o.markTokenPolicies(role.TokenPolicies)
-	return o.write(err, func() error { return o.API.WriteAppRoleRole(ctx, mount, name, role) })
-}
-
-// DeleteAppRoleRole implements terraform.API.
-func (o *ownedAPI) DeleteAppRoleRole(ctx context.Context, mount, name string) error {
-	_, err := o.ReadAppRoleRole(ctx, mount, name)
-	return o.remove(err, func() error { return o.API.DeleteAppRoleRole(ctx, mount, name) })
-}
-
-func rolePath(mount, name string) string { return "auth/" + mount + "/role/" + name }
-
-// markTokenPolicies replaces the marks in token policies.
-func (o *ownedAPI) markTokenPolicies(policies []string) []string {
-	policies, _ = splitTokenPolicies(policies)
-	return append(policies, o.mark.String())
 }

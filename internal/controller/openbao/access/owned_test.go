@@ -17,7 +17,9 @@ type failing struct {
 	err error
 }
 
-func (f failing) ReadPolicy(context.Context, string) (string, error) { return "", f.err }
+func (f failing) ReadObject(context.Context, openbao.Object) (openbao.Settings, error) {
+	return nil, f.err
+}
 
 // TestCause verifies that an error of upjet is replaced by the error of the server that caused it.
 // That an object does not exist is not a cause.
@@ -29,8 +31,8 @@ func TestCause(t *testing.T) {
 		"Absent": {absent, diagnostics},
 	} {
 		e := &external[*v1alpha1.Policy]{api: &ownedAPI{API: failing{err: tc.server}}}
-		if _, err := e.api.ReadPolicy(t.Context(), "orders"); !errors.Is(err, tc.server) {
-			t.Errorf("%s: ReadPolicy(...): want %v, got %v", name, tc.server, err)
+		if _, err := e.api.ReadObject(t.Context(), openbao.Object{}); !errors.Is(err, tc.server) {
+			t.Errorf("%s: ReadObject(...): want %v, got %v", name, tc.server, err)
 		}
 		if got := e.cause(diagnostics); !errors.Is(got, tc.want) {
 			t.Errorf("%s: want %v, got %v", name, tc.want, got)

@@ -9,22 +9,22 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// act writes the changes of a plan, and returns the new record. After an interruption, the next
+// act writes the changes of a plan, and returns the new KV secret. After an interruption, the next
 // reconcile continues.
-func (e *external) act(ctx context.Context, owner identity, p *plan) (record, error) {
+func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, error) {
 	if p.metadata != nil {
 		if err := e.client.WriteMetadata(ctx, e.mount, e.path, *p.metadata); err != nil {
-			return record{}, err
+			return kvSecret{}, err
 		}
 		if err := e.verifyMark(ctx, owner, p.version); err != nil {
 			e.cancelRotation(ctx, owner, p, err)
-			return record{}, err
+			return kvSecret{}, err
 		}
 	}
 	if p.data != nil {
 		if _, err := e.client.WriteData(ctx, e.mount, e.path, p.data, p.version); err != nil {
 			e.cancelRotation(ctx, owner, p, err)
-			return record{}, err
+			return kvSecret{}, err
 		}
 	}
 	r, err := e.read(ctx)
@@ -34,8 +34,8 @@ func (e *external) act(ctx context.Context, owner identity, p *plan) (record, er
 	return r, err
 }
 
-// verifyMark verifies that the record still has the mark of the owner, and the version that was
-// read. If two control planes mark a record at the same time, the last mark wins.
+// verifyMark verifies that the KV secret still has the mark of the owner, and the version that was
+// read. If two control planes mark a KV secret at the same time, the last mark wins.
 func (e *external) verifyMark(ctx context.Context, owner identity, version int) error {
 	m, err := e.client.ReadMetadata(ctx, e.mount, e.path)
 	if err != nil {
@@ -45,12 +45,12 @@ func (e *external) verifyMark(ctx context.Context, owner identity, version int) 
 		return connect.WithReason(errors.New(owner.conflict(m, e.name)), v1alpha1.ReasonConflict)
 	}
 	if m.CurrentVersion != version {
-		return connect.WithReason(errors.New("the record was changed by another client: retrying"), v1alpha1.ReasonCASMismatch)
+		return connect.WithReason(errors.New("the KV secret was changed by another client: retrying"), v1alpha1.ReasonCASMismatch)
 	}
 	return nil
 }
 
-// changeTags changes the custom metadata of the record if it still belongs to the owner.
+// changeTags changes the custom metadata of the KV secret if it still belongs to the owner.
 func (e *external) changeTags(ctx context.Context, owner identity, m *openbao.Metadata, changes map[string]string) error {
 	if !owner.owns(m) {
 		return nil
@@ -66,7 +66,7 @@ func (e *external) changeTags(ctx context.Context, owner identity, m *openbao.Me
 	return nil
 }
 
-// cancelRotation removes tagRotating if another client has changed the record. Otherwise, the next
+// cancelRotation removes tagRotating if another client has changed the KV secret. Otherwise, the next
 // reconcile could mistake the version of that client for the result of the rotation. If the tag is
 // from an earlier plan, it remains, because that plan may have written the version.
 func (e *external) cancelRotation(ctx context.Context, owner identity, p *plan, cause error) {

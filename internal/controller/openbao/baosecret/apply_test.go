@@ -52,12 +52,12 @@ func TestApply(t *testing.T) {
 		server func(*kv)
 		want   want
 	}{
-		"no record": {
+		"no KV secret": {
 			mg:     newBaoSecret(func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.MaxVersions = &three }),
 			server: func(*kv) {},
 			want:   want{writes: []string{writeMetadata, writeData, writeMetadata}, custom: generated, max: 3, data: newData},
 		},
-		"a marked record": {
+		"a marked KV secret": {
 			server: func(k *kv) { k.put("orders", tags(nil)) },
 			want:   want{writes: []string{writeData, writeMetadata}, custom: generated, data: newData},
 		},
@@ -65,17 +65,17 @@ func TestApply(t *testing.T) {
 			server: func(k *kv) { k.put("orders", withTeam, changed) },
 			want:   want{writes: []string{writeData}, custom: withTeam, data: shown(complete)},
 		},
-		"a record of the previous BaoSecret": {
+		"a KV secret of the previous BaoSecret": {
 			server: func(k *kv) {
 				k.put("orders", tags(map[string]string{tagHolder: "earlier", tagRetained: "true"}), complete)
 			},
 			want: want{writes: []string{writeMetadata}, custom: generated, data: shown(complete)},
 		},
-		"a record without an owner": {
+		"a KV secret without an owner": {
 			server: func(k *kv) { k.put("orders", map[string]string{"team": "payments"}, complete) },
 			want:   want{reason: v1alpha1.ReasonConflict, custom: map[string]string{"team": "payments"}, data: shown(complete)},
 		},
-		"a lost record": {
+		"a lost KV secret": {
 			mg:     newBaoSecret(withVersion(2)),
 			server: func(*kv) {},
 			want:   want{reason: v1alpha1.ReasonDataLost},
@@ -85,15 +85,15 @@ func TestApply(t *testing.T) {
 			server: func(k *kv) { k.put("orders", tags(nil), nil) },
 			want:   want{reason: v1alpha1.ReasonDataLost, custom: tags(nil)},
 		},
-		"another control plane marks the record": {
+		"another control plane marks the KV secret": {
 			server: func(k *kv) {
-				k.before = beforeCall(2, readMetadata, func() { k.records["orders"].custom = tags(map[string]string{tagControlPlane: "there"}) })
+				k.before = beforeCall(2, readMetadata, func() { k.kvSecrets["orders"].custom = tags(map[string]string{tagControlPlane: "there"}) })
 			},
 			want: want{writes: []string{writeMetadata}, reason: v1alpha1.ReasonConflict, custom: tags(map[string]string{tagControlPlane: "there"})},
 		},
 		"another client creates the version": {
 			server: func(k *kv) {
-				k.before = beforeCall(2, readMetadata, func() { k.records["orders"].versions = append(k.records["orders"].versions, complete) })
+				k.before = beforeCall(2, readMetadata, func() { k.kvSecrets["orders"].versions = append(k.kvSecrets["orders"].versions, complete) })
 			},
 			want: want{writes: []string{writeMetadata, writeMetadata}, custom: generated, data: shown(complete)},
 		},
@@ -142,7 +142,7 @@ func TestApply(t *testing.T) {
 			}
 			_, err := newExternal(t, c).Create(t.Context(), mg)
 			got := want{writes: k.writes, reason: connect.ReasonOf(err, "")}
-			if r := k.records["orders"]; r != nil {
+			if r := k.kvSecrets["orders"]; r != nil {
 				got.custom, got.max = r.custom, r.max
 				if n := len(r.versions); n > 0 && r.versions[n-1] != nil {
 					got.data = shown(r.versions[n-1])
@@ -151,7 +151,7 @@ func TestApply(t *testing.T) {
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("Create(...): error %v, -want, +got:\n%s", err, diff)
 			}
-			if err == nil && mg.Status.AtProvider.Version != int64(len(k.records["orders"].versions)) {
+			if err == nil && mg.Status.AtProvider.Version != int64(len(k.kvSecrets["orders"].versions)) {
 				t.Errorf("the status has version %d", mg.Status.AtProvider.Version)
 			}
 		})
@@ -166,8 +166,8 @@ func TestRotation(t *testing.T) {
 		// fails is the first call that fails.
 		fails string
 	}{
-		"a new trigger":              {tags(map[string]string{tagRotated: "2026-10@1"}), ""},
-		"an interrupted rotation":    {tags(map[string]string{tagRotating: "2026-11@2"}), ""},
+		"a new trigger":              {tags(map[string]string{tagRotated: tagValue("2026-10", 1)}), ""},
+		"an interrupted rotation":    {tags(map[string]string{tagRotating: tagValue("2026-11", 2)}), ""},
 		"a failed write of the data": {tags(nil), writeData},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -198,8 +198,8 @@ func TestRotation(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			r := k.records["orders"]
-			if len(r.versions) != 2 || r.custom[tagRotated] != "2026-11@2" || r.custom[tagRotating] != "" {
+			r := k.kvSecrets["orders"]
+			if len(r.versions) != 2 || r.custom[tagRotated] != tagValue("2026-11", 2) || r.custom[tagRotating] != "" {
 				t.Fatalf("want 2 versions, got %d with the metadata %q", len(r.versions), r.custom)
 			}
 			if diff := cmp.Diff(map[string]string{"user": `"shop"`, "pass": "generated"}, shown(r.versions[1])); diff != "" {
@@ -215,23 +215,23 @@ func TestRotation(t *testing.T) {
 	}
 }
 
-// TestLock verifies that a record is written by one reconcile at a time, that the same path on another
-// server has another lock, and that locks are removed afterwards.
+// TestLock verifies that a KV secret is written by one reconcile at a time, that the same path on
+// another server has another lock, and that locks are removed afterwards.
 func TestLock(t *testing.T) {
 	k, c := newKV(t)
 	e, done := newExternal(t, c), make(chan error, 1)
 	unlock := e.lock()
 	other := newExternal(t, c)
-	other.records, other.cfg.Server.Address = e.records, "https://bao.other.example"
+	other.locks, other.cfg.Server.Address = e.locks, "https://bao.other.example"
 	other.lock()()
 	go func() {
 		_, err := e.Create(context.Background(), newBaoSecret())
 		done <- err
 	}()
 	waiting := func() bool {
-		e.records.mu.Lock()
-		defer e.records.mu.Unlock()
-		for _, l := range e.records.locks {
+		e.locks.mu.Lock()
+		defer e.locks.mu.Unlock()
+		for _, l := range e.locks.locks {
 			return l.users == 2
 		}
 		return false
@@ -245,14 +245,14 @@ func TestLock(t *testing.T) {
 		}
 	}
 	if len(k.snapshot()) > 0 {
-		t.Error("the record was written without the lock")
+		t.Error("the KV secret was written without the lock")
 	}
 	unlock()
 	if err := <-done; err != nil || len(k.snapshot()) != 1 {
-		t.Errorf("the record was not written: error %v", err)
+		t.Errorf("the KV secret was not written: error %v", err)
 	}
-	if len(e.records.locks) > 0 {
-		t.Errorf("%d locks were not removed", len(e.records.locks))
+	if len(e.locks.locks) > 0 {
+		t.Errorf("%d locks were not removed", len(e.locks.locks))
 	}
 }
 
@@ -287,8 +287,8 @@ func TestFailedCreateReason(t *testing.T) {
 		if o, err := e.Observe(t.Context(), mg); err != nil || o.ResourceExists {
 			t.Fatalf("Observe(...): %v, %v", o, err)
 		}
-		if got := mg.GetCondition(v1alpha1.TypeRecordReady).Reason; got != want {
-			t.Errorf("RecordReady has reason %s, want %s", got, want)
+		if got := mg.GetCondition(v1alpha1.TypeKVSecretReady).Reason; got != want {
+			t.Errorf("KVSecretReady has reason %s, want %s", got, want)
 		}
 		if _, err := e.Create(t.Context(), mg); err == nil {
 			t.Fatal("want an error")
@@ -299,7 +299,7 @@ func TestFailedCreateReason(t *testing.T) {
 	if _, err := e.Create(t.Context(), mg); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := e.Observe(t.Context(), mg); err != nil || mg.GetCondition(v1alpha1.TypeRecordReady).Reason != v1alpha1.ReasonStored {
-		t.Errorf("RecordReady has reason %s, error %v", mg.GetCondition(v1alpha1.TypeRecordReady).Reason, err)
+	if _, err := e.Observe(t.Context(), mg); err != nil || mg.GetCondition(v1alpha1.TypeKVSecretReady).Reason != v1alpha1.ReasonStored {
+		t.Errorf("KVSecretReady has reason %s, error %v", mg.GetCondition(v1alpha1.TypeKVSecretReady).Reason, err)
 	}
 }

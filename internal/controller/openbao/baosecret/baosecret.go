@@ -1,10 +1,10 @@
-// Package baosecret reconciles BaoSecrets, which are records of an OpenBao key-value engine version
-// 2.
+// Package baosecret reconciles BaoSecrets, which are KV secrets of an OpenBao key-value engine
+// version 2.
 //
-// Each reconcile has four steps: gather reads the record and everything else, decide compares it
+// Each reconcile has four steps: gather reads the KV secret and everything else, decide compares it
 // with the spec, act writes the changes, and report sets the conditions and the status.
 //
-// The provider marks a record as its own in the custom metadata before it writes data, and it
+// The provider marks a KV secret as its own in the custom metadata before it writes data, and it
 // writes data with check-and-set. So the next reconcile can continue after an interruption, and
 // generated values are not replaced by accident.
 package baosecret
@@ -115,7 +115,7 @@ type connector struct {
 	owners       *owner.Resolver
 	controlPlane string
 	recorder     event.Recorder
-	records      *locks
+	locks        *locks
 	// checkCopy returns an error if a restored copy of the cluster must not change the password of
 	// a PGDatabase.
 	checkCopy func(context.Context, resource.ModernManaged) error
@@ -132,7 +132,7 @@ func NewConnector(o setup.Options, kube client.Client, live client.Reader, r eve
 		owners:       owner.NewResolver(live),
 		controlPlane: o.ControlPlane,
 		recorder:     r,
-		records:      newLocks(),
+		locks:        newLocks(),
 		checkCopy:    o.Postgres.CheckCopy,
 	}
 }
@@ -141,7 +141,7 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.BaoSecret) (manage
 	cfg, client, err := c.bao.Connect(ctx, mg)
 	if err != nil {
 		if meta.WasDeleted(mg) && mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete {
-			// The record is retained, so the server is not needed.
+			// The KV secret is retained, so the server is not needed.
 			return connect.Waiting[*v1alpha1.BaoSecret](connect.ReasonConfigNotReady, ""), nil
 		}
 		return nil, err
@@ -159,7 +159,7 @@ func mountOf(mg *v1alpha1.BaoSecret, cfg *connect.OpenBaoConfig) string {
 }
 
 // Read returns the values of keys in the version that the status of a BaoSecret has. It fails if
-// another BaoSecret manages the record. Errors do not contain the values.
+// another BaoSecret manages the KV secret. Errors do not contain the values.
 func Read(ctx context.Context, bao *connect.OpenBao, s *v1alpha1.BaoSecret, keys ...string) ([]string, error) {
 	cfg, client, err := bao.Connect(ctx, s)
 	if err != nil {
@@ -170,13 +170,13 @@ func Read(ctx context.Context, bao *connect.OpenBao, s *v1alpha1.BaoSecret, keys
 		return nil, err
 	}
 	if d.CustomMetadata[tagHolder] != string(s.GetUID()) {
-		return nil, fmt.Errorf("the record does not belong to BaoSecret %q", s.GetName())
+		return nil, fmt.Errorf("the KV secret does not belong to BaoSecret %q", s.GetName())
 	}
 	values := make([]string, len(keys))
 	for i, key := range keys {
 		var ok bool
 		if values[i], ok = d.Text(key); !ok || values[i] == "" {
-			return nil, fmt.Errorf("the record of BaoSecret %q has no string with key %q", s.GetName(), key)
+			return nil, fmt.Errorf("the KV secret of BaoSecret %q has no string with key %q", s.GetName(), key)
 		}
 	}
 	return values, nil

@@ -58,11 +58,13 @@ func TestConnect(t *testing.T) {
 		want want
 	}{
 		"the mount of the config": {newBaoSecret(withConfig("default")), want{name: "kv/orders"}},
-		"the mount of the object": {newBaoSecret(withConfig("default"), func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.Mount = &other }), want{name: "other/mount/orders"}},
-		"a changed external name": {newBaoSecret(withConfig("default"), func(s *v1alpha1.BaoSecret) { meta.SetExternalName(s, "kv/billing") }), want{name: "kv/orders"}},
-		"no config":               {newBaoSecret(withConfig("missing")), want{err: cmpopts.AnyError}},
-		"no config, Retain":       {deletedBaoSecret(commonv1alpha1.DeletionRetain, withConfig("missing")), want{finished: true}},
-		"no config, Delete":       {deletedBaoSecret(commonv1alpha1.DeletionDelete, withConfig("missing")), want{err: cmpopts.AnyError}},
+		"the mount of the object": {newBaoSecret(withConfig("default"), func(s *v1alpha1.BaoSecret) { s.Spec.ForProvider.Mount = &other }),
+			want{name: "other/mount/orders"}},
+		"a changed external name": {newBaoSecret(withConfig("default"), func(s *v1alpha1.BaoSecret) { meta.SetExternalName(s, "kv/billing") }),
+			want{name: "kv/orders"}},
+		"no config":         {newBaoSecret(withConfig("missing")), want{err: cmpopts.AnyError}},
+		"no config, Retain": {deletedBaoSecret(commonv1alpha1.DeletionRetain, withConfig("missing")), want{finished: true}},
+		"no config, Delete": {deletedBaoSecret(commonv1alpha1.DeletionDelete, withConfig("missing")), want{err: cmpopts.AnyError}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.mg.Finalizers = []string{managed.FinalizerName}
@@ -92,7 +94,7 @@ func TestConnect(t *testing.T) {
 }
 
 // TestRead verifies that Read returns values only from the version in the status, and only if the
-// BaoSecret holds the record.
+// BaoSecret holds the KV secret.
 func TestRead(t *testing.T) {
 	for name, tc := range map[string]struct {
 		key     string

@@ -1,10 +1,14 @@
 package baosecret
 
 import (
+	"fmt"
+	"maps"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
@@ -36,25 +40,28 @@ func TestRotate(t *testing.T) {
 		versions []data
 		want     want
 	}{
-		"no trigger":                                {"", rotation("", "a@1"), []data{one}, want{}},
-		"a new record":                              {"b", nil, nil, starts("b@1")},
-		"a marked record":                           {"b", rotation("", "b@1"), []data{}, nothing},
-		"the first trigger":                         {"b", tags(nil), []data{one, two}, rotates("b@3")},
-		"a new trigger":                             {"b", rotation("", "a@1"), []data{one, one}, rotates("b@3")},
-		"a previous trigger":                        {"a", rotation("", "b@2"), []data{one, two}, rotates("a@3")},
-		"a completed rotation":                      {"b", rotation("", "b@2"), []data{one, two, otherKey}, nothing},
-		"a later automatic rotation":                {"b", rotation("", "b:scheduled-1764530000@2"), []data{one, two}, nothing},
-		"interrupted before the data":               {"b", rotation("b@2", "a@1"), []data{one}, rotates("b@2")},
-		"interrupted after the data":                {"b", rotation("b@2", "a@1"), []data{one, two}, completes("b@2")},
-		"interrupted, with later versions":          {"b", rotation("b@2", "a@1"), []data{one, two, two}, completes("b@2")},
-		"interrupted, version of another client":    {"b", rotation("b@2", "a@1"), []data{one, otherKey}, rotates("b@3")},
-		"interrupted, another client removed a key": {"b", rotation("b@2", "a@1"), []data{one, removed}, rotates("b@3")},
-		"interrupted, previous version deleted":     {"b", rotation("b@2", "a@1"), []data{nil, one}, completes("b@2")},
-		"interrupted, first version":                {"b", rotation("b@1", ""), []data{one, otherKey}, completes("b@1")},
-		"invalid metadata":                          {"b", rotation("b", "b@two"), []data{one}, rotates("b@2")},
-		"an adopted record without an owner":        {"b", map[string]string{"team": "x"}, []data{one, two}, starts("b@2")},
-		"an adopted record of another owner":        {"b", tags(map[string]string{tagOwner: "shop/other", tagOwnerUID: "other", tagRotated: "z@1"}), []data{one, two}, starts("b@2")},
-		"an adopted record of the previous owner":   {"b", tags(map[string]string{tagOwnerUID: "earlier", tagRotated: "a@1"}), []data{one}, rotates("b@2")},
+		"no trigger":           {"", rotation("", tagValue("a", 1)), []data{one}, want{}},
+		"a new KV secret":      {"b", nil, nil, starts(tagValue("b", 1))},
+		"a marked KV secret":   {"b", rotation("", tagValue("b", 1)), []data{}, nothing},
+		"the first trigger":    {"b", tags(nil), []data{one, two}, rotates(tagValue("b", 3))},
+		"a new trigger":        {"b", rotation("", tagValue("a", 1)), []data{one, one}, rotates(tagValue("b", 3))},
+		"a previous trigger":   {"a", rotation("", tagValue("b", 2)), []data{one, two}, rotates(tagValue("a", 3))},
+		"a completed rotation": {"b", rotation("", tagValue("b", 2)), []data{one, two, otherKey}, nothing},
+		"a later automatic rotation": {"b", rotation("", `{"trigger":"b","scheduledTime":"2026-01-02T03:04:05Z","version":2}`), []data{one, two},
+			nothing},
+		"interrupted before the data":               {"b", rotation(tagValue("b", 2), tagValue("a", 1)), []data{one}, rotates(tagValue("b", 2))},
+		"interrupted after the data":                {"b", rotation(tagValue("b", 2), tagValue("a", 1)), []data{one, two}, completes(tagValue("b", 2))},
+		"interrupted, with later versions":          {"b", rotation(tagValue("b", 2), tagValue("a", 1)), []data{one, two, two}, completes(tagValue("b", 2))},
+		"interrupted, version of another client":    {"b", rotation(tagValue("b", 2), tagValue("a", 1)), []data{one, otherKey}, rotates(tagValue("b", 3))},
+		"interrupted, another client removed a key": {"b", rotation(tagValue("b", 2), tagValue("a", 1)), []data{one, removed}, rotates(tagValue("b", 3))},
+		"interrupted, previous version deleted":     {"b", rotation(tagValue("b", 2), tagValue("a", 1)), []data{nil, one}, completes(tagValue("b", 2))},
+		"interrupted, first version":                {"b", rotation(tagValue("b", 1), ""), []data{one, otherKey}, completes(tagValue("b", 1))},
+		"invalid metadata":                          {"b", rotation("b", "b@two"), []data{one}, rotates(tagValue("b", 2))},
+		"an adopted KV secret without an owner":     {"b", map[string]string{"team": "x"}, []data{one, two}, starts(tagValue("b", 2))},
+		"an adopted KV secret of another owner": {"b", tags(map[string]string{tagOwner: "shop/other", tagOwnerUID: "other",
+			tagRotated: tagValue("z", 1)}), []data{one, two}, starts(tagValue("b", 2))},
+		"an adopted KV secret of the previous owner": {"b", tags(map[string]string{tagOwnerUID: "earlier", tagRotated: tagValue("a", 1)}), []data{one},
+			rotates(tagValue("b", 2))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k, c := newKV(t)
@@ -90,8 +97,9 @@ func TestMetadataWrite(t *testing.T) {
 		max      *int32
 		want     *openbao.MetadataWrite
 	}{
-		"new record":            {nil, map[string]string{"a": "1", "b": ""}, nil, &openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "1"}}},
-		"new record with limit": {nil, map[string]string{"a": "1"}, &three32, &openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "1"}, MaxVersions: &three}},
+		"new KV secret": {nil, map[string]string{"a": "1", "b": ""}, nil, &openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "1"}}},
+		"new KV secret with limit": {nil, map[string]string{"a": "1"}, &three32,
+			&openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "1"}, MaxVersions: &three}},
 		"added, changed, removed": {
 			current, map[string]string{"a": "2", "b": "3", "c": ""}, nil,
 			&openbao.MetadataWrite{CustomMetadata: map[string]string{"team": "payments", "a": "2", "b": "3"}, MetadataVersion: 2},
@@ -108,5 +116,28 @@ func TestMetadataWrite(t *testing.T) {
 				t.Errorf("metadataWrite(...): -want, +got:\n%s", diff)
 			}
 		})
+	}
+}
+
+// tagValue returns the stored form of a manual rotation.
+func tagValue(trigger string, version int) string {
+	return fmt.Sprintf(`{"trigger":%q,"version":%d}`, trigger, version)
+}
+
+// TestScheduledRotation verifies that each scheduled time replaces the values exactly once.
+func TestScheduledRotation(t *testing.T) {
+	for _, trigger := range []string{"", "manual"} {
+		r := kvSecret{metadata: &openbao.Metadata{CurrentVersion: 1, CustomMetadata: tags(map[string]string{tagRotated: tagValue(trigger, 1)})}}
+		first, second := ptr.To(metav1.Unix(1000, 0)), ptr.To(metav1.Unix(2000, 0))
+		for i, step := range []struct {
+			at   *metav1.Time
+			want bool
+		}{{nil, false}, {first, true}, {first, false}, {nil, false}, {second, true}, {second, false}} {
+			got := rotate(v1alpha1.BaoSecretParameters{Rotation: &v1alpha1.Rotation{Trigger: trigger, ScheduledTime: step.at}}, r, self, false)
+			if got.values != step.want {
+				t.Errorf("trigger %q, step %d: new values: got %t, want %t", trigger, i, got.values, step.want)
+			}
+			maps.Copy(r.metadata.CustomMetadata, got.after)
+		}
 	}
 }

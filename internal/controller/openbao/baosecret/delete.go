@@ -17,23 +17,21 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// observeDeleted reports whether the record must be deleted before the finalizer is removed.
+// observeDeleted reports whether the KV secret must be deleted before the finalizer is removed.
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalObservation, error) {
 	// If the composite still exists, Crossplane creates the object again, and the new object adopts
-	// the record.
+	// the KV secret.
 	alive, err := e.owners.Alive(ctx, mg)
 	if mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete {
 		if err == nil && !alive {
 			e.retain(ctx, mg)
 		}
-		e.owners.Forget(mg)
 		return managed.ExternalObservation{}, nil
 	}
 	if err != nil {
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
 	if alive {
-		e.owners.Forget(mg)
 		return managed.ExternalObservation{}, nil
 	}
 
@@ -42,8 +40,8 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
 	if len(users) > 0 {
-		message := fmt.Sprintf("waiting for the deletion of %s %q, which uses this record", users[0].kind, users[0].GetName())
-		setup.Mark(mg, setup.Condition(v1alpha1.TypeRecordReady, corev1.ConditionFalse, v1alpha1.ReasonInUse, message))
+		message := fmt.Sprintf("waiting for the deletion of %s %q, which uses this KV secret", users[0].kind, users[0].GetName())
+		setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, v1alpha1.ReasonInUse, message))
 		return upToDate, nil
 	}
 	m, err := e.held(ctx, mg)
@@ -51,13 +49,12 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
 	if m == nil {
-		e.owners.Forget(mg)
 		return managed.ExternalObservation{}, nil
 	}
 	return upToDate, nil
 }
 
-// Delete deletes the record with all versions, after it has checked the users and the owner again.
+// Delete deletes the KV secret with all versions, after it has checked the users and the owner again.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalDelete, error) {
 	if users, err := e.users(ctx, mg); err != nil || len(users) > 0 {
 		return managed.ExternalDelete{}, err
@@ -74,7 +71,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.
 	return managed.ExternalDelete{}, nil
 }
 
-// held returns the metadata of the record if this object holds it, and otherwise nil.
+// held returns the metadata of the KV secret if this object holds it, and otherwise nil.
 func (e *external) held(ctx context.Context, mg *v1alpha1.BaoSecret) (*openbao.Metadata, error) {
 	m, err := e.client.ReadMetadata(ctx, e.mount, e.path)
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
@@ -86,7 +83,7 @@ func (e *external) held(ctx context.Context, mg *v1alpha1.BaoSecret) (*openbao.M
 	return m, nil
 }
 
-// retain marks the record as retained. It ignores errors, because the deletion of an object must
+// retain marks the KV secret as retained. It ignores errors, because the deletion of an object must
 // not depend on a server that it does not need.
 func (e *external) retain(ctx context.Context, mg *v1alpha1.BaoSecret) {
 	defer e.lock()()
@@ -104,14 +101,14 @@ func (e *external) retain(ctx context.Context, mg *v1alpha1.BaoSecret) {
 	}
 }
 
-// A user is a PGDatabase or PGLogin with a password of the record.
+// A user is a PGDatabase or PGLogin with a password of the KV secret.
 type user struct {
 	resource.ModernManaged
 
 	kind string
 }
 
-// users returns the users of the record.
+// users returns the users of the KV secret.
 func (e *external) users(ctx context.Context, mg *v1alpha1.BaoSecret) ([]user, error) {
 	databases, logins := &postgresqlv1alpha1.PGDatabaseList{}, &postgresqlv1alpha1.PGLoginList{}
 	var out []user

@@ -71,11 +71,11 @@ func TestDelete(t *testing.T) {
 	}
 	sealed := func(k *kv) { put(nil)(k); k.down = true }
 	type want struct {
-		removed bool
-		record  bool
-		writes  []string
-		ready   xpv2.ConditionReason
-		err     xpv2.ConditionReason
+		removed  bool
+		kvSecret bool
+		writes   []string
+		ready    xpv2.ConditionReason
+		err      xpv2.ConditionReason
 	}
 	for name, tc := range map[string]struct {
 		mg      *v1alpha1.BaoSecret
@@ -83,22 +83,29 @@ func TestDelete(t *testing.T) {
 		objects []client.Object
 		want    want
 	}{
-		"Delete":                        {mg: deletedBaoSecret(del), server: put(nil), want: want{writes: []string{deleteMetadata}}},
-		"Delete, no record":             {mg: deletedBaoSecret(del), server: func(*kv) {}, want: want{removed: true}},
-		"Delete, composite exists":      {mg: deletedBaoSecret(del, composed), server: put(nil), want: want{removed: true, record: true}},
-		"Delete, in use":                {mg: deletedBaoSecret(del), server: put(nil), objects: []client.Object{newUser()}, want: want{record: true, ready: v1alpha1.ReasonInUse}},
-		"Delete, in use by a login":     {mg: deletedBaoSecret(del), server: put(nil), objects: []client.Object{newLogin()}, want: want{record: true, ready: v1alpha1.ReasonInUse}},
-		"Delete, removed by composite":  {mg: deletedBaoSecret(del, composed, unneeded), server: put(nil), want: want{writes: []string{deleteMetadata}}},
-		"Delete, no owner":              {mg: deletedBaoSecret(del), server: func(k *kv) { k.put("orders", nil, raw("user", `"shop"`)) }, want: want{removed: true, record: true}},
-		"Delete, another BaoSecret":     {mg: deletedBaoSecret(del), server: put(map[string]string{tagHolder: "other"}), want: want{removed: true, record: true}},
-		"Delete, another manager":       {mg: deletedBaoSecret(del), server: put(map[string]string{tagManagedBy: ""}), want: want{removed: true, record: true}},
-		"Delete, another control plane": {mg: deletedBaoSecret(del), server: put(map[string]string{tagControlPlane: "there"}), want: want{removed: true, record: true}},
-		"Delete, sealed server":         {mg: deletedBaoSecret(del), server: sealed, want: want{record: true, ready: v1alpha1.ReasonDegraded, err: v1alpha1.ReasonDegraded}},
-		"default policy":                {mg: deletedBaoSecret(""), server: put(nil), want: want{removed: true, record: true, writes: []string{writeMetadata}}},
-		"Retain, no data":               {mg: deletedBaoSecret(retain), server: func(k *kv) { k.put("orders", tags(nil)) }, want: want{removed: true, writes: []string{deleteMetadata}}},
-		"Retain, composite exists":      {mg: deletedBaoSecret(retain, composed), server: put(nil), want: want{removed: true, record: true}},
-		"Retain, sealed server":         {mg: deletedBaoSecret(retain), server: sealed, want: want{removed: true, record: true}},
-		"Retain, another BaoSecret":     {mg: deletedBaoSecret(retain), server: put(map[string]string{tagHolder: "other"}), want: want{removed: true, record: true}},
+		"Delete":                   {mg: deletedBaoSecret(del), server: put(nil), want: want{writes: []string{deleteMetadata}}},
+		"Delete, no KV secret":     {mg: deletedBaoSecret(del), server: func(*kv) {}, want: want{removed: true}},
+		"Delete, composite exists": {mg: deletedBaoSecret(del, composed), server: put(nil), want: want{removed: true, kvSecret: true}},
+		"Delete, in use": {mg: deletedBaoSecret(del), server: put(nil), objects: []client.Object{newUser()},
+			want: want{kvSecret: true, ready: v1alpha1.ReasonInUse}},
+		"Delete, in use by a login": {mg: deletedBaoSecret(del), server: put(nil), objects: []client.Object{newLogin()},
+			want: want{kvSecret: true, ready: v1alpha1.ReasonInUse}},
+		"Delete, removed by composite": {mg: deletedBaoSecret(del, composed, unneeded), server: put(nil), want: want{writes: []string{deleteMetadata}}},
+		"Delete, no owner": {mg: deletedBaoSecret(del), server: func(k *kv) { k.put("orders", nil, raw("user", `"shop"`)) },
+			want: want{removed: true, kvSecret: true}},
+		"Delete, another BaoSecret": {mg: deletedBaoSecret(del), server: put(map[string]string{tagHolder: "other"}), want: want{removed: true, kvSecret: true}},
+		"Delete, another manager":   {mg: deletedBaoSecret(del), server: put(map[string]string{tagManagedBy: ""}), want: want{removed: true, kvSecret: true}},
+		"Delete, another control plane": {mg: deletedBaoSecret(del), server: put(map[string]string{tagControlPlane: "there"}),
+			want: want{removed: true, kvSecret: true}},
+		"Delete, sealed server": {mg: deletedBaoSecret(del), server: sealed,
+			want: want{kvSecret: true, ready: v1alpha1.ReasonDegraded, err: v1alpha1.ReasonDegraded}},
+		"default policy": {mg: deletedBaoSecret(""), server: put(nil), want: want{removed: true, kvSecret: true, writes: []string{writeMetadata}}},
+		"Retain, no data": {mg: deletedBaoSecret(retain), server: func(k *kv) { k.put("orders", tags(nil)) },
+			want: want{removed: true, writes: []string{deleteMetadata}}},
+		"Retain, composite exists": {mg: deletedBaoSecret(retain, composed), server: put(nil), want: want{removed: true, kvSecret: true}},
+		"Retain, sealed server":    {mg: deletedBaoSecret(retain), server: sealed, want: want{removed: true, kvSecret: true}},
+		"Retain, another BaoSecret": {mg: deletedBaoSecret(retain), server: put(map[string]string{tagHolder: "other"}),
+			want: want{removed: true, kvSecret: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k, c := newKV(t)
@@ -110,41 +117,41 @@ func TestDelete(t *testing.T) {
 			})})
 			removed, err := reconcileDeleted(t.Context(), e, tc.mg)
 			got := want{
-				removed: removed, record: k.records["orders"] != nil, writes: k.writes,
-				ready: tc.mg.GetCondition(v1alpha1.TypeRecordReady).Reason, err: connect.ReasonOf(err, ""),
+				removed: removed, kvSecret: k.kvSecrets["orders"] != nil, writes: k.writes,
+				ready: tc.mg.GetCondition(v1alpha1.TypeKVSecretReady).Reason, err: connect.ReasonOf(err, ""),
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("error %v, -want, +got:\n%s", err, diff)
 			}
-			if r := k.records["orders"]; r != nil && (r.custom[tagRetained] != "") != (len(tc.want.writes) > 0) {
+			if r := k.kvSecrets["orders"]; r != nil && (r.custom[tagRetained] != "") != (len(tc.want.writes) > 0) {
 				t.Errorf("%s is %q", tagRetained, r.custom[tagRetained])
 			}
 		})
 	}
 }
 
-// TestDeleteAfterUse verifies that a record is deleted when its last user was removed.
+// TestDeleteAfterUse verifies that a KV secret is deleted when its last user was removed.
 func TestDeleteAfterUse(t *testing.T) {
 	k, c := newKV(t)
 	k.put("orders", tags(nil), raw("user", `"shop"`))
 	db, mg := newUser(), deletedBaoSecret(commonv1alpha1.DeletionDelete)
 	e := newExternal(t, c, db)
-	if removed, err := reconcileDeleted(t.Context(), e, mg); removed || err != nil || k.records["orders"] == nil {
+	if removed, err := reconcileDeleted(t.Context(), e, mg); removed || err != nil || k.kvSecrets["orders"] == nil {
 		t.Fatalf("with a user: removed %t, error %v", removed, err)
 	}
 	if err := e.kube.Delete(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
-	if removed, err := reconcileDeleted(t.Context(), e, mg); removed || err != nil || k.records["orders"] != nil {
+	if removed, err := reconcileDeleted(t.Context(), e, mg); removed || err != nil || k.kvSecrets["orders"] != nil {
 		t.Errorf("without a user: removed %t, error %v", removed, err)
 	}
 	if removed, err := reconcileDeleted(t.Context(), e, mg); !removed || err != nil {
-		t.Errorf("without a record: removed %t, error %v", removed, err)
+		t.Errorf("without a KV secret: removed %t, error %v", removed, err)
 	}
 }
 
-// TestDeleteNewOwner verifies that Delete does not delete a record that has got another owner since
-// Observe.
+// TestDeleteNewOwner verifies that Delete does not delete a KV secret that has got another owner
+// since Observe.
 func TestDeleteNewOwner(t *testing.T) {
 	k, c := newKV(t)
 	r := k.put("orders", tags(nil), raw("user", `"shop"`))
@@ -153,7 +160,7 @@ func TestDeleteNewOwner(t *testing.T) {
 		t.Fatalf("Observe(...): %v %v", o, err)
 	}
 	r.custom = tags(map[string]string{tagHolder: "other"})
-	if _, err := e.Delete(t.Context(), mg); err != nil || k.records["orders"] == nil {
-		t.Errorf("the record was deleted, or error %v", err)
+	if _, err := e.Delete(t.Context(), mg); err != nil || k.kvSecrets["orders"] == nil {
+		t.Errorf("the KV secret was deleted, or error %v", err)
 	}
 }

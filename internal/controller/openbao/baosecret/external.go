@@ -36,9 +36,9 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 	if err != nil {
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
-	e.reportStatus(mg, f.record)
+	e.reportStatus(mg, f.kvSecret)
 	if setup.OnlyObserves(mg) {
-		if f.record.data == nil {
+		if f.kvSecret.data == nil {
 			return managed.ExternalObservation{}, nil
 		}
 		reportStored(mg)
@@ -57,15 +57,15 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 	switch {
 	case p.reason != "":
 		return upToDate, nil
-	case f.record.version() == 0:
+	case f.kvSecret.version() == 0:
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
 	}
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: p.empty()}, nil
 }
 
-// checkUsers fails with ReasonRestoredCopy if the record has the password of a database on a server
-// that another cluster with the same identity uses. A restored copy of a cluster must not change
-// the passwords of the original.
+// checkUsers fails with ReasonRestoredCopy if the KV secret has the password of a database on a
+// server that another cluster with the same identity uses. A restored copy of a cluster must not
+// change the passwords of the original.
 func (e *external) checkUsers(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	users, err := e.users(ctx, mg)
 	if err != nil {
@@ -94,8 +94,8 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.
 // Disconnect does nothing, because the client is shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
-// apply gathers and decides again, because the record may have changed since Observe, and then
-// acts. It starts again if another client changes the record in the meantime.
+// apply gathers and decides again, because the KV secret may have changed since Observe, and then
+// acts. It starts again if another client changes the KV secret in the meantime.
 func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	defer e.lock()()
 	const attempts = 3
@@ -109,7 +109,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 		if p.reason != "" {
 			return connect.WithReason(errors.New(p.message), p.reason)
 		}
-		var r record
+		var r kvSecret
 		if r, err = e.act(ctx, f.owner, p); err == nil {
 			e.reportStatus(mg, r)
 			return nil
@@ -121,13 +121,13 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	return err
 }
 
-// lock locks the record, and returns the function that unlocks it. Tenants can use the same path on a
-// server of their own. If that server never answers, only its own records must wait.
+// lock locks the KV secret, and returns the function that unlocks it. Tenants can use the same path
+// on a server of their own. If that server never answers, only its own KV secrets must wait.
 func (e *external) lock() (unlock func()) {
-	return e.records.lock(e.cfg.Server.Address + "/" + e.name)
+	return e.locks.lock(e.cfg.Server.Address + "/" + e.name)
 }
 
-// locks has a lock for each record. OpenBao before 2.4 has no check-and-set for metadata.
+// locks has a lock for each KV secret. OpenBao before 2.4 has no check-and-set for metadata.
 type locks struct {
 	mu    sync.Mutex
 	locks map[string]*lock
@@ -141,7 +141,7 @@ type lock struct {
 
 func newLocks() *locks { return &locks{locks: map[string]*lock{}} }
 
-// lock locks a record, and returns the function that unlocks it.
+// lock locks a KV secret, and returns the function that unlocks it.
 func (l *locks) lock(name string) (unlock func()) {
 	l.mu.Lock()
 	k, ok := l.locks[name]

@@ -47,7 +47,7 @@ func withVersion(version int64) func(*v1alpha1.BaoSecret) {
 	return func(s *v1alpha1.BaoSecret) { s.Status.AtProvider.Version = version }
 }
 
-// newExternal returns an external client for the record kv/orders.
+// newExternal returns an external client for the KV secret kv/orders.
 func newExternal(t *testing.T, c *openbao.Client, objects ...client.Object) *external {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -66,14 +66,14 @@ func newExternal(t *testing.T, c *openbao.Client, objects ...client.Object) *ext
 	return &external{
 		connector: &connector{
 			kube: kube, live: kube, secrets: connect.NewSecrets(kube, kube), owners: owner.NewResolver(kube), controlPlane: self.controlPlane,
-			recorder: event.NewNopRecorder(), records: newLocks(),
+			recorder: event.NewNopRecorder(), locks: newLocks(),
 		},
 		cfg:    &connect.OpenBaoConfig{Server: v1alpha1.ServerSpec{Address: "https://bao.example", Mount: "kv"}},
 		client: c, mount: "kv", path: "orders", name: "kv/orders",
 	}
 }
 
-// TestObserve verifies the observation, the conditions and the status for each state of a record,
+// TestObserve verifies the observation, the conditions and the status for each state of a KV secret,
 // and that Observe does not write.
 func TestObserve(t *testing.T) {
 	complete := raw("user", `"shop"`, "pass", `"secret"`, "other", `1`)
@@ -82,7 +82,8 @@ func TestObserve(t *testing.T) {
 	}
 	recreate := func(from string) func(*external) {
 		return func(e *external) {
-			e.cfg.Server.Adoptions = []v1alpha1.Adoption{{Path: "kv/orders", AdoptionTarget: commonv1alpha1.AdoptionTarget{From: from, To: "shop/orders", Recreate: true}}}
+			e.cfg.Server.Adoptions = []v1alpha1.Adoption{{Path: "kv/orders",
+				AdoptionTarget: commonv1alpha1.AdoptionTarget{From: from, To: "shop/orders", Recreate: true}}}
 		}
 	}
 	const unregistered = commonv1alpha1.AdoptionFromUnregistered
@@ -95,7 +96,8 @@ func TestObserve(t *testing.T) {
 	}
 	fromSecret := v1alpha1.DataItem{Key: "k", ValueFrom: &v1alpha1.ValueSource{SecretKeyRef: commonv1alpha1.LocalSecretKeySelector{Name: "x", Key: "y"}}}
 	binarySecret := func(e *external) {
-		if err := e.kube.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "x"}, Data: map[string][]byte{"y": {0xff, 0xfe}}}); err != nil {
+		if err := e.kube.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "x"},
+			Data: map[string][]byte{"y": {0xff, 0xfe}}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -128,33 +130,52 @@ func TestObserve(t *testing.T) {
 		server func(*kv)
 		want   want
 	}{
-		"no record":                             {mg: newBaoSecret(), want: want{o: missing, ready: xpv2.ReasonCreating}},
-		"no record in a forbidden namespace":    {mg: newBaoSecret(), mods: notAllowed, want: want{o: upToDate, ready: v1alpha1.ReasonRefNotPermitted}},
-		"a record in a forbidden namespace":     {mg: newBaoSecret(), mods: notAllowed, server: put(generated, complete), want: want{o: upToDate, ready: xpv2.ReasonAvailable, version: 1, keys: keys}},
-		"a mark of an interrupted create":       {mg: newBaoSecret(), server: put(tags(nil)), want: want{o: missing, ready: xpv2.ReasonCreating}},
-		"an up-to-date record":                  {mg: newBaoSecret(), server: put(generated, complete), want: want{o: upToDate, ready: xpv2.ReasonAvailable, version: 1, keys: keys}},
-		"a changed value":                       {mg: newBaoSecret(withVersion(1)), server: put(tags(nil), complete, raw("user", `"x"`, "pass", `"secret"`)), want: want{o: outdated, version: 2, keys: keys}},
-		"a changed value in a restored copy":    {mg: newBaoSecret(withVersion(1)), mods: restoredCopy, server: put(tags(nil), complete, raw("user", `"x"`, "pass", `"secret"`)), want: want{o: upToDate, ready: v1alpha1.ReasonRestoredCopy, version: 2, keys: keys}},
-		"a record of the previous BaoSecret":    {mg: newBaoSecret(), server: put(tags(map[string]string{tagHolder: "earlier"}), complete), want: want{o: outdated}},
-		"a record without an owner":             {mg: newBaoSecret(), server: put(map[string]string{"team": "payments"}, complete), want: want{o: upToDate, ready: v1alpha1.ReasonConflict}},
-		"a lost record":                         {mg: newBaoSecret(withVersion(3)), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 3}},
-		"a lost record and a lost status":       {mg: newBaoSecret(created), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost}},
-		"a lost record, recreate":               {mg: newBaoSecret(withVersion(3)), mods: recreate(unregistered), want: want{o: missing, ready: xpv2.ReasonCreating, version: 3}},
-		"a lost record, interrupted recreate":   {mg: newBaoSecret(withVersion(3)), mods: recreate(unregistered), server: put(tags(nil)), want: want{o: missing, ready: xpv2.ReasonCreating, version: 3}},
-		"lost versions":                         {mg: newBaoSecret(withVersion(3)), server: put(tags(nil)), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 3}},
-		"a deleted version":                     {mg: newBaoSecret(withVersion(2)), server: put(tags(nil), complete, nil), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 2}},
-		"a deleted version, recreate":           {mg: newBaoSecret(withVersion(2)), mods: recreate("uid"), server: put(tags(nil), complete, nil), want: want{o: outdated, version: 2}},
-		"a deleted version, recreate of others": {mg: newBaoSecret(withVersion(2)), mods: recreate(unregistered), server: put(tags(nil), complete, nil), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 2}},
-		"an empty password":                     {mg: newBaoSecret(withVersion(1)), server: put(tags(nil), raw("user", `"shop"`, "pass", `""`)), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 1, keys: keys}},
-		"a removed password":                    {mg: newBaoSecret(withVersion(1)), server: put(generated, complete, raw("user", `"shop"`)), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 2, keys: []string{"user"}}},
-		"a removed password, recreate":          {mg: newBaoSecret(withVersion(1)), mods: recreate("uid"), server: put(generated, complete, raw("user", `"shop"`)), want: want{o: outdated, version: 2, keys: []string{"user"}}},
-		"a new generated key":                   {mg: newBaoSecret(withVersion(1)), server: put(tags(nil), raw("user", `"shop"`)), want: want{o: outdated, version: 1, keys: []string{"user"}}},
-		"a missing Secret":                      {mg: newBaoSecret(withItem(fromSecret)), want: want{o: upToDate, ready: v1alpha1.ReasonSourceNotReady}},
-		"a binary Secret":                       {mg: newBaoSecret(withItem(fromSecret)), mods: binarySecret, want: want{o: upToDate, ready: v1alpha1.ReasonSourceNotReady}},
-		"an invalid template":                   {mg: newBaoSecret(withItem(rendered("k", "{{ .no }}"))), want: want{o: upToDate, ready: v1alpha1.ReasonTemplateFailed}},
-		"only observe":                          {mg: newBaoSecret(onlyObserve), server: put(nil, complete), want: want{o: upToDate, ready: xpv2.ReasonAvailable, version: 1, keys: keys}},
-		"only observe, no record":               {mg: newBaoSecret(onlyObserve)},
-		"a sealed server":                       {mg: newBaoSecret(), server: func(k *kv) { k.down = true }, want: want{err: cmpopts.AnyError}},
+		"no KV secret":                          {mg: newBaoSecret(), want: want{o: missing, ready: xpv2.ReasonCreating}},
+		"no KV secret in a forbidden namespace": {mg: newBaoSecret(), mods: notAllowed, want: want{o: upToDate, ready: v1alpha1.ReasonRefNotPermitted}},
+		"a KV secret in a forbidden namespace": {mg: newBaoSecret(), mods: notAllowed, server: put(generated, complete),
+			want: want{o: upToDate, ready: xpv2.ReasonAvailable, version: 1, keys: keys}},
+		"a mark of an interrupted create": {mg: newBaoSecret(), server: put(tags(nil)), want: want{o: missing, ready: xpv2.ReasonCreating}},
+		"an up-to-date KV secret": {mg: newBaoSecret(), server: put(generated, complete),
+			want: want{o: upToDate, ready: xpv2.ReasonAvailable, version: 1, keys: keys}},
+		"a changed value": {mg: newBaoSecret(withVersion(1)), server: put(tags(nil), complete, raw("user", `"x"`, "pass", `"secret"`)),
+			want: want{o: outdated, version: 2, keys: keys}},
+		"a changed value in a restored copy": {mg: newBaoSecret(withVersion(1)), mods: restoredCopy, server: put(tags(nil), complete,
+			raw("user", `"x"`, "pass", `"secret"`)), want: want{o: upToDate, ready: v1alpha1.ReasonRestoredCopy, version: 2, keys: keys}},
+		"a KV secret of the previous BaoSecret": {mg: newBaoSecret(), server: put(tags(map[string]string{tagHolder: "earlier"}), complete),
+			want: want{o: outdated}},
+		"a KV secret without an owner": {mg: newBaoSecret(), server: put(map[string]string{"team": "payments"}, complete),
+			want: want{o: upToDate, ready: v1alpha1.ReasonConflict}},
+		"a lost KV secret":                   {mg: newBaoSecret(withVersion(3)), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 3}},
+		"a lost KV secret and a lost status": {mg: newBaoSecret(created), want: want{o: upToDate, ready: v1alpha1.ReasonDataLost}},
+		"a lost KV secret, recreate": {mg: newBaoSecret(withVersion(3)), mods: recreate(unregistered),
+			want: want{o: missing, ready: xpv2.ReasonCreating, version: 3}},
+		"a lost KV secret, interrupted recreate": {mg: newBaoSecret(withVersion(3)), mods: recreate(unregistered), server: put(tags(nil)),
+			want: want{o: missing, ready: xpv2.ReasonCreating, version: 3}},
+		"lost versions": {mg: newBaoSecret(withVersion(3)), server: put(tags(nil)),
+			want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 3}},
+		"a deleted version": {mg: newBaoSecret(withVersion(2)), server: put(tags(nil), complete, nil),
+			want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 2}},
+		"a deleted version, recreate": {mg: newBaoSecret(withVersion(2)), mods: recreate("uid"), server: put(tags(nil), complete, nil),
+			want: want{o: outdated, version: 2}},
+		"a deleted version, recreate of others": {mg: newBaoSecret(withVersion(2)), mods: recreate(unregistered), server: put(tags(nil), complete, nil),
+			want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 2}},
+		"an empty password": {mg: newBaoSecret(withVersion(1)), server: put(tags(nil), raw("user", `"shop"`, "pass", `""`)),
+			want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 1, keys: keys}},
+		"a removed password": {mg: newBaoSecret(withVersion(1)), server: put(generated, complete, raw("user", `"shop"`)),
+			want: want{o: upToDate, ready: v1alpha1.ReasonDataLost, version: 2, keys: []string{"user"}}},
+		"a removed password, recreate": {mg: newBaoSecret(withVersion(1)), mods: recreate("uid"),
+			server: put(generated, complete, raw("user", `"shop"`)), want: want{o: outdated, version: 2, keys: []string{"user"}}},
+		"a new generated key": {mg: newBaoSecret(withVersion(1)), server: put(tags(nil), raw("user", `"shop"`)),
+			want: want{o: outdated, version: 1, keys: []string{"user"}}},
+		"a missing Secret": {mg: newBaoSecret(withItem(fromSecret)), want: want{o: upToDate, ready: v1alpha1.ReasonSourceNotReady}},
+		"a binary Secret": {mg: newBaoSecret(withItem(fromSecret)), mods: binarySecret,
+			want: want{o: upToDate, ready: v1alpha1.ReasonSourceNotReady}},
+		"an invalid template": {mg: newBaoSecret(withItem(rendered("k", "{{ .no }}"))),
+			want: want{o: upToDate, ready: v1alpha1.ReasonTemplateFailed}},
+		"only observe": {mg: newBaoSecret(onlyObserve), server: put(nil, complete),
+			want: want{o: upToDate, ready: xpv2.ReasonAvailable, version: 1, keys: keys}},
+		"only observe, no KV secret": {mg: newBaoSecret(onlyObserve)},
+		"a sealed server":            {mg: newBaoSecret(), server: func(k *kv) { k.down = true }, want: want{err: cmpopts.AnyError}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k, c := newKV(t)

@@ -19,9 +19,9 @@ import (
 
 // facts are all data that decide needs.
 type facts struct {
-	owner  identity
-	record record
-	// allowed is true if the provider config allows new records in the namespace.
+	owner    identity
+	kvSecret kvSecret
+	// allowed is true if the provider config allows new KV secrets in the namespace.
 	allowed bool
 	// sources are the values from Secrets, by key.
 	sources map[string]string
@@ -31,15 +31,15 @@ type facts struct {
 	rotated bool
 }
 
-// A record has no metadata if it does not exist, and no data if its current version does not exist
+// A kvSecret has no metadata if it does not exist, and no data if its current version does not exist
 // or was deleted.
-type record struct {
+type kvSecret struct {
 	metadata *openbao.Metadata
 	data     map[string]json.RawMessage
 }
 
 // version returns the current version, or 0.
-func (r record) version() int {
+func (r kvSecret) version() int {
 	if r.metadata == nil {
 		return 0
 	}
@@ -49,13 +49,13 @@ func (r record) version() int {
 func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, error) {
 	f := &facts{allowed: true}
 	var err error
-	if f.record, err = e.read(ctx); err != nil || setup.OnlyObserves(mg) {
+	if f.kvSecret, err = e.read(ctx); err != nil || setup.OnlyObserves(mg) {
 		return f, err
 	}
-	if f.owner, err = e.owner(ctx, mg, f.record); err != nil {
+	if f.owner, err = e.owner(ctx, mg, f.kvSecret); err != nil {
 		return nil, err
 	}
-	if f.record.metadata == nil && !wasCreated(mg) {
+	if f.kvSecret.metadata == nil && !wasCreated(mg) {
 		if f.allowed, err = connect.Allows(ctx, e.kube, e.cfg.AllowedNamespaces, mg.GetNamespace()); err != nil {
 			return nil, err
 		}
@@ -67,19 +67,19 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, 
 	if err != nil {
 		return nil, err
 	}
-	f.rotated, err = e.rotated(ctx, mg.Spec.ForProvider, f.record)
+	f.rotated, err = e.rotated(ctx, mg.Spec.ForProvider, f.kvSecret)
 	return f, err
 }
 
-func (e *external) read(ctx context.Context) (record, error) {
+func (e *external) read(ctx context.Context) (kvSecret, error) {
 	m, err := e.client.ReadMetadata(ctx, e.mount, e.path)
 	if openbao.IsNotFound(err) {
-		return record{}, nil
+		return kvSecret{}, nil
 	}
 	if err != nil {
-		return record{}, err
+		return kvSecret{}, err
 	}
-	r := record{metadata: m}
+	r := kvSecret{metadata: m}
 	if v, ok := m.Current(); !ok || !v.Live(time.Now()) {
 		return r, nil
 	}
@@ -88,13 +88,13 @@ func (e *external) read(ctx context.Context) (record, error) {
 		return r, nil
 	}
 	if err != nil {
-		return record{}, err
+		return kvSecret{}, err
 	}
 	r.data = d.Values
 	return r, nil
 }
 
-func (e *external) owner(ctx context.Context, mg *v1alpha1.BaoSecret, r record) (identity, error) {
+func (e *external) owner(ctx context.Context, mg *v1alpha1.BaoSecret, r kvSecret) (identity, error) {
 	o, err := e.owners.Of(ctx, mg, v1alpha1.BaoSecretGroupVersionKind)
 	if err != nil {
 		return identity{}, err
@@ -128,42 +128,7 @@ func (e *external) sources(ctx context.Context, mg *v1alpha1.BaoSecret) (map[str
 	return values, nil
 }
 
-// rotated reports whether an interrupted rotation has written its version: all generated values
-// differ from the previous version. If one of the versions cannot be read any more, it is true,
-// because a second rotation is worse than a missing one.
-func (e *external) rotated(ctx context.Context, p v1alpha1.BaoSecretParameters, r record) (bool, error) {
-	started, ok := rotationOf(r.metadata, tagRotating)
-	if !ok || p.Rotation == nil || started.trigger != p.Rotation.Trigger || r.version() < started.version {
-		return false, nil
-	}
-	if started.version <= 1 {
-		return true, nil
-	}
-	var versions [2]*openbao.Data
-	for i := range versions {
-		d, err := e.client.ReadData(ctx, e.mount, e.path, started.version-1+i)
-		if openbao.IsNotFound(err) || openbao.IsDeleted(err) {
-			return true, nil
-		}
-		if err != nil {
-			return false, err
-		}
-		versions[i] = d
-	}
-	for _, i := range p.Data {
-		if i.Generate == nil {
-			continue
-		}
-		before, existed := versions[0].Text(i.Key)
-		after, exists := versions[1].Text(i.Key)
-		if existed && (!exists || before == after) {
-			return false, nil
-		}
-	}
-	return true, nil
-}
-
-// wasCreated reports whether the record was created. The annotation of the runtime remains if the
+// wasCreated reports whether the KV secret was created. The annotation of the runtime remains if the
 // status is lost.
 func wasCreated(mg *v1alpha1.BaoSecret) bool {
 	return mg.Status.AtProvider.Version > 0 || !meta.GetExternalCreateSucceeded(mg).IsZero()

@@ -17,8 +17,8 @@ type data = map[string]json.RawMessage
 
 // kv is a fake of a server with a key-value engine version 2 at kv/.
 type kv struct {
-	mu      sync.Mutex
-	records map[string]*kvRecord
+	mu        sync.Mutex
+	kvSecrets map[string]*fakeKVSecret
 	// writes are the requests that write, as "METHOD path".
 	writes []string
 	// before is called before each request, without the lock.
@@ -28,7 +28,7 @@ type kv struct {
 	url  string
 }
 
-type kvRecord struct {
+type fakeKVSecret struct {
 	versions []data // A deleted version is nil.
 	custom   map[string]string
 	max      int
@@ -36,11 +36,11 @@ type kvRecord struct {
 }
 
 // annotate replaces the custom metadata like another client.
-func (r *kvRecord) annotate(custom map[string]string) { r.custom, r.changes = custom, r.changes+1 }
+func (r *fakeKVSecret) annotate(custom map[string]string) { r.custom, r.changes = custom, r.changes+1 }
 
 func newKV(t *testing.T) (*kv, *openbao.Client) {
 	t.Helper()
-	k := &kv{records: map[string]*kvRecord{}}
+	k := &kv{kvSecrets: map[string]*fakeKVSecret{}}
 	s := httptest.NewServer(k)
 	t.Cleanup(s.Close)
 	k.url = s.URL
@@ -51,10 +51,10 @@ func newKV(t *testing.T) (*kv, *openbao.Client) {
 	return k, c
 }
 
-// put creates a record.
-func (k *kv) put(path string, custom map[string]string, versions ...data) *kvRecord {
-	r := &kvRecord{custom: custom, versions: versions}
-	k.records[path] = r
+// put creates a KV secret.
+func (k *kv) put(path string, custom map[string]string, versions ...data) *fakeKVSecret {
+	r := &fakeKVSecret{custom: custom, versions: versions}
+	k.kvSecrets[path] = r
 	return r
 }
 
@@ -94,7 +94,7 @@ func (k *kv) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	_, api, _ := strings.Cut(path, "kv/")
 	name := strings.TrimPrefix(strings.TrimPrefix(api, "data/"), "metadata/")
-	record := k.records[name]
+	kvSecret := k.kvSecrets[name]
 
 	switch {
 	case k.down:
@@ -104,46 +104,46 @@ func (k *kv) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case !strings.HasPrefix(path, "kv/"):
 		failed(http.StatusForbidden, "permission denied")
 	case r.Method == http.MethodPost && strings.HasPrefix(api, "metadata/"):
-		if record == nil {
-			record = k.put(name, nil)
+		if kvSecret == nil {
+			kvSecret = k.put(name, nil)
 		}
-		if body.Changes != record.changes {
+		if body.Changes != kvSecret.changes {
 			failed(http.StatusBadRequest, "metadata check-and-set parameter does not match the current version")
 			return
 		}
-		record.changes++
+		kvSecret.changes++
 		if body.Custom != nil {
-			record.custom = body.Custom
+			kvSecret.custom = body.Custom
 		}
 		if body.Max != nil {
-			record.max = *body.Max
+			kvSecret.max = *body.Max
 		}
 		w.WriteHeader(http.StatusNoContent)
 	case r.Method == http.MethodPost:
-		if record == nil {
-			record = k.put(name, nil)
+		if kvSecret == nil {
+			kvSecret = k.put(name, nil)
 		}
-		if body.Options.CAS != len(record.versions) {
+		if body.Options.CAS != len(kvSecret.versions) {
 			failed(http.StatusBadRequest, "check-and-set parameter did not match the current version")
 			return
 		}
-		record.versions = append(record.versions, body.Data)
-		respondData(map[string]any{"version": len(record.versions)})
+		kvSecret.versions = append(kvSecret.versions, body.Data)
+		respondData(map[string]any{"version": len(kvSecret.versions)})
 	case r.Method == http.MethodDelete:
-		delete(k.records, name)
+		delete(k.kvSecrets, name)
 		w.WriteHeader(http.StatusNoContent)
-	case record == nil:
+	case kvSecret == nil:
 		failed(http.StatusNotFound)
 	case strings.HasPrefix(api, "metadata/"):
-		respondData(record.metadata())
+		respondData(kvSecret.metadata())
 	default:
-		k.version(record, r.URL.Query().Get("version"), failed, respondData)
+		k.version(kvSecret, r.URL.Query().Get("version"), failed, respondData)
 	}
 }
 
 const kvTime = "2026-01-02T03:04:05Z"
 
-func (r *kvRecord) metadata() map[string]any {
+func (r *fakeKVSecret) metadata() map[string]any {
 	versions := map[string]any{}
 	for i, v := range r.versions {
 		deleted := ""
@@ -158,7 +158,7 @@ func (r *kvRecord) metadata() map[string]any {
 	}
 }
 
-func (k *kv) version(r *kvRecord, query string, failed func(int, ...string), respondData func(any)) {
+func (k *kv) version(r *fakeKVSecret, query string, failed func(int, ...string), respondData func(any)) {
 	n, err := strconv.Atoi(query)
 	if err != nil || n == 0 {
 		n = len(r.versions)
@@ -173,17 +173,17 @@ func (k *kv) version(r *kvRecord, query string, failed func(int, ...string), res
 	})
 }
 
-// tags returns the custom metadata of a record of self, with changes.
+// tags returns the custom metadata of a KV secret of self, with changes.
 func tags(changes map[string]string) map[string]string {
 	return merge(&openbao.Metadata{CustomMetadata: self.tags()}, changes)
 }
 
-// snapshot returns all records in a form that can be compared.
+// snapshot returns all KV secrets in a form that can be compared.
 func (k *kv) snapshot() map[string]string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s := map[string]string{}
-	for name, r := range k.records {
+	for name, r := range k.kvSecrets {
 		b, err := json.Marshal(map[string]any{"versions": r.versions, "custom": maps.Clone(r.custom), "max": r.max})
 		if err != nil {
 			panic(err)

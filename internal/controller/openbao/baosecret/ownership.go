@@ -19,7 +19,7 @@ const (
 	tagOwnerUID     = openbao.TagOwnerUID
 	tagOwner        = openbao.TagOwner
 	tagHolder       = openbao.TagHolder
-	// tagRetained marks the record of a deleted BaoSecret.
+	// tagRetained marks the KV secret of a deleted BaoSecret.
 	tagRetained = openbao.TagRetained
 	// tagRotating is the rotation that was started, and tagRotated the last one that was completed.
 	tagRotating = "terdut-rotating"
@@ -31,7 +31,7 @@ const (
 	managedBy = "provider-terdut"
 )
 
-// An identity is the owner of a record.
+// An identity is the owner of a KV secret.
 type identity struct {
 	controlPlane string
 	ownerUID     string
@@ -39,8 +39,8 @@ type identity struct {
 	owner  string
 	holder string
 	// retainedSince is the creation time of the namespace, if the provider config allows the owner
-	// to adopt the record that a previous owner of the same name retained. An older record belongs
-	// to a previous namespace of that name.
+	// to adopt the KV secret that a previous owner of the same name retained. An older KV secret
+	// belongs to a previous namespace of that name.
 	retainedSince time.Time
 }
 
@@ -50,12 +50,12 @@ func (i identity) tags() map[string]string {
 	}
 }
 
-// owns reports whether the record belongs to the identity.
+// owns reports whether the KV secret belongs to the identity.
 func (i identity) owns(m *openbao.Metadata) bool {
 	return m != nil && recordedUID(m) == i.ownerUID && m.CustomMetadata[tagControlPlane] == i.controlPlane
 }
 
-// canAdoptRetained reports whether the record was retained by a previous owner with the same
+// canAdoptRetained reports whether the KV secret was retained by a previous owner with the same
 // namespace and name. Both must be composites, or both must be BaoSecrets without a composite.
 func (i identity) canAdoptRetained(m *openbao.Metadata) bool {
 	t := m.CustomMetadata
@@ -68,19 +68,19 @@ func (i identity) canAdoptRetained(m *openbao.Metadata) bool {
 type ownership int
 
 const (
-	// absent: the record does not exist.
+	// absent: the KV secret does not exist.
 	absent ownership = iota
-	// owned: the record belongs to the identity.
+	// owned: the KV secret belongs to the identity.
 	owned
-	// adoptable: the record belongs to another owner, and an administrator allows the identity to
+	// adoptable: the KV secret belongs to another owner, and an administrator allows the identity to
 	// adopt it.
 	adoptable
-	// conflicting: the record belongs to another owner, or is not managed by this provider.
+	// conflicting: the KV secret belongs to another owner, or is not managed by this provider.
 	conflicting
 )
 
-// ownershipOf compares the metadata of a record with an identity. The metadata is nil if the record
-// does not exist.
+// ownershipOf compares the metadata of a KV secret with an identity. The metadata is nil if the KV
+// secret does not exist.
 func ownershipOf(m *openbao.Metadata, name string, id identity, s v1alpha1.ServerSpec) ownership {
 	if m == nil {
 		return absent
@@ -98,7 +98,7 @@ func ownershipOf(m *openbao.Metadata, name string, id identity, s v1alpha1.Serve
 	return conflicting
 }
 
-// adoption returns the entry of the provider config for a record, or nil.
+// adoption returns the entry of the provider config for a KV secret, or nil.
 func adoption(m *openbao.Metadata, name string, id identity, s v1alpha1.ServerSpec) *v1alpha1.Adoption {
 	for i, a := range s.Adoptions {
 		if a.Path == name && a.From == recordedUID(m) && a.To == id.owner {
@@ -122,7 +122,7 @@ func recordedUID(m *openbao.Metadata) string {
 	return m.CustomMetadata[tagOwnerUID]
 }
 
-// recordedOwner returns the owner in the metadata, or "" if the record is not managed by this
+// recordedOwner returns the owner in the metadata, or "" if the KV secret is not managed by this
 // provider.
 func recordedOwner(m *openbao.Metadata) string {
 	t := m.CustomMetadata
@@ -137,21 +137,21 @@ func holds(mg *v1alpha1.BaoSecret, m *openbao.Metadata) bool {
 	return m.CustomMetadata[tagManagedBy] == managedBy && m.CustomMetadata[tagHolder] == string(mg.GetUID())
 }
 
-// newOwner reports whether the record had an owner with another name, or none.
+// newOwner reports whether the KV secret had an owner with another name, or none.
 func newOwner(m *openbao.Metadata, id identity) bool {
 	from := recordedUID(m)
 	return from == commonv1alpha1.AdoptionFromUnregistered || from != id.ownerUID && m.CustomMetadata[tagOwner] != id.owner
 }
 
-// conflict returns the message for a record of another owner, with the entry that gives the record to
-// this identity.
+// conflict returns the message for a KV secret of another owner, with the entry that gives the KV
+// secret to this identity.
 func (i identity) conflict(m *openbao.Metadata, name string) string {
 	owner := "was not created by this provider"
 	if o := recordedOwner(m); o != "" {
 		owner = "belongs to " + o
 	}
 	a := v1alpha1.Adoption{Path: name, AdoptionTarget: commonv1alpha1.AdoptionTarget{From: recordedUID(m), To: i.owner}}
-	return fmt.Sprintf("record %q %s: use another name or path, or ask an administrator to add %s under spec.adoptions of the provider config",
+	return fmt.Sprintf("KV secret %q %s: use another name or path, or ask an administrator to add %s under spec.adoptions of the provider config",
 		name, owner, connect.AdoptionEntry(a))
 }
 

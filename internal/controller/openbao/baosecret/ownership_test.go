@@ -20,7 +20,7 @@ import (
 var self = identity{controlPlane: "here", ownerUID: "uid", owner: "shop/orders", holder: "uid"}
 
 func TestOwnershipOf(t *testing.T) {
-	record := func(changes map[string]string) *openbao.Metadata {
+	kvSecret := func(changes map[string]string) *openbao.Metadata {
 		return &openbao.Metadata{CustomMetadata: tags(changes)}
 	}
 	unmanaged := &openbao.Metadata{CustomMetadata: map[string]string{"team": "payments"}}
@@ -36,29 +36,30 @@ func TestOwnershipOf(t *testing.T) {
 		server   v1alpha1.ServerSpec
 		want     ownership
 	}{
-		"no record":                          {nil, v1alpha1.ServerSpec{}, absent},
-		"no record, adoption":                {nil, adopt("kv/orders", unregistered, "shop/orders"), absent},
-		"own record":                         {record(nil), v1alpha1.ServerSpec{}, owned},
-		"own record, other metadata":         {record(map[string]string{"team": "payments"}), v1alpha1.ServerSpec{}, owned},
-		"own record, previous BaoSecret":     {record(map[string]string{tagHolder: "earlier"}), v1alpha1.ServerSpec{}, owned},
-		"own record, retained":               {record(map[string]string{tagRetained: "true"}), v1alpha1.ServerSpec{}, owned},
-		"another owner of the same name":     {record(map[string]string{tagOwnerUID: "other"}), v1alpha1.ServerSpec{}, conflicting},
-		"another control plane":              {record(map[string]string{tagControlPlane: "there"}), v1alpha1.ServerSpec{}, conflicting},
+		"no KV secret":                       {nil, v1alpha1.ServerSpec{}, absent},
+		"no KV secret, adoption":             {nil, adopt("kv/orders", unregistered, "shop/orders"), absent},
+		"own KV secret":                      {kvSecret(nil), v1alpha1.ServerSpec{}, owned},
+		"own KV secret, other metadata":      {kvSecret(map[string]string{"team": "payments"}), v1alpha1.ServerSpec{}, owned},
+		"own KV secret, previous BaoSecret":  {kvSecret(map[string]string{tagHolder: "earlier"}), v1alpha1.ServerSpec{}, owned},
+		"own KV secret, retained":            {kvSecret(map[string]string{tagRetained: "true"}), v1alpha1.ServerSpec{}, owned},
+		"another owner of the same name":     {kvSecret(map[string]string{tagOwnerUID: "other"}), v1alpha1.ServerSpec{}, conflicting},
+		"another control plane":              {kvSecret(map[string]string{tagControlPlane: "there"}), v1alpha1.ServerSpec{}, conflicting},
 		"no metadata":                        {&openbao.Metadata{}, v1alpha1.ServerSpec{}, conflicting},
 		"unmanaged":                          {unmanaged, v1alpha1.ServerSpec{}, conflicting},
-		"another manager":                    {record(map[string]string{tagManagedBy: "terraform"}), v1alpha1.ServerSpec{}, conflicting},
-		"no manager":                         {record(map[string]string{tagManagedBy: ""}), v1alpha1.ServerSpec{}, conflicting},
-		"adoption":                           {record(map[string]string{tagOwnerUID: "other"}), adopt("kv/orders", "other", "shop/orders"), adoptable},
-		"adoption from another owner":        {record(map[string]string{tagOwnerUID: "other"}), adopt("kv/orders", "another", "shop/orders"), conflicting},
-		"adoption of an unmanaged record":    {unmanaged, adopt("kv/orders", unregistered, "shop/orders"), adoptable},
+		"another manager":                    {kvSecret(map[string]string{tagManagedBy: "terraform"}), v1alpha1.ServerSpec{}, conflicting},
+		"no manager":                         {kvSecret(map[string]string{tagManagedBy: ""}), v1alpha1.ServerSpec{}, conflicting},
+		"adoption":                           {kvSecret(map[string]string{tagOwnerUID: "other"}), adopt("kv/orders", "other", "shop/orders"), adoptable},
+		"adoption from another owner":        {kvSecret(map[string]string{tagOwnerUID: "other"}), adopt("kv/orders", "another", "shop/orders"), conflicting},
+		"adoption of an unmanaged KV secret": {unmanaged, adopt("kv/orders", unregistered, "shop/orders"), adoptable},
 		"adoption by another owner":          {unmanaged, adopt("kv/orders", unregistered, "shop/billing"), conflicting},
 		"adoption of another path":           {unmanaged, adopt("kv/other", unregistered, "shop/orders"), conflicting},
-		"adoption as unmanaged":              {record(map[string]string{tagOwnerUID: "other"}), adopt("kv/orders", unregistered, "shop/orders"), conflicting},
-		"adoption from an invalid owner":     {record(map[string]string{tagManagedBy: "", tagOwnerUID: "other"}), adopt("kv/orders", "other", "shop/orders"), conflicting},
-		"moved control plane":                {record(map[string]string{tagControlPlane: "there", tagOwnerUID: "other"}), move("there"), adoptable},
-		"moved control plane, another name":  {record(map[string]string{tagControlPlane: "there", tagOwner: "shop/billing"}), move("there"), conflicting},
-		"another moved control plane":        {record(map[string]string{tagControlPlane: "there", tagOwnerUID: "other"}), move("elsewhere"), conflicting},
-		"moved control plane, no manager":    {record(map[string]string{tagControlPlane: "there", tagManagedBy: ""}), move("there"), conflicting},
+		"adoption as unmanaged":              {kvSecret(map[string]string{tagOwnerUID: "other"}), adopt("kv/orders", unregistered, "shop/orders"), conflicting},
+		"adoption from an invalid owner": {kvSecret(map[string]string{tagManagedBy: "", tagOwnerUID: "other"}), adopt("kv/orders", "other", "shop/orders"),
+			conflicting},
+		"moved control plane":                {kvSecret(map[string]string{tagControlPlane: "there", tagOwnerUID: "other"}), move("there"), adoptable},
+		"moved control plane, another name":  {kvSecret(map[string]string{tagControlPlane: "there", tagOwner: "shop/billing"}), move("there"), conflicting},
+		"another moved control plane":        {kvSecret(map[string]string{tagControlPlane: "there", tagOwnerUID: "other"}), move("elsewhere"), conflicting},
+		"moved control plane, no manager":    {kvSecret(map[string]string{tagControlPlane: "there", tagManagedBy: ""}), move("there"), conflicting},
 		"moved control plane without a name": {unmanaged, move(""), conflicting},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -69,8 +70,8 @@ func TestOwnershipOf(t *testing.T) {
 	}
 }
 
-// TestAdoptRetained verifies which retained record a new object can take over when an administrator
-// allows it in advance: only that of its predecessor, with the values as they are.
+// TestAdoptRetained verifies which retained KV secret a new object can take over when an
+// administrator allows it in advance: only that of its predecessor, with the values as they are.
 func TestAdoptRetained(t *testing.T) {
 	created, err := time.Parse(time.RFC3339, kvTime)
 	if err != nil {
@@ -79,7 +80,7 @@ func TestAdoptRetained(t *testing.T) {
 	predecessor := map[string]string{tagOwnerUID: "earlier", tagHolder: "earlier", tagRetained: "true", tagGenerated: keyHash("pass")}
 	for name, tc := range map[string]struct {
 		forbidden bool
-		// younger is how much later than the record the namespace was created.
+		// younger is how much later than the KV secret the namespace was created.
 		younger time.Duration
 		tags    map[string]string
 		want    xpv2.ConditionReason
@@ -111,20 +112,20 @@ func TestAdoptRetained(t *testing.T) {
 			}
 			if tc.want == v1alpha1.ReasonConflict {
 				if diff := cmp.Diff(before, k.snapshot()); diff != "" {
-					t.Errorf("the record of another owner was changed: %s", diff)
+					t.Errorf("the KV secret of another owner was changed: %s", diff)
 				}
 				return
 			}
-			r := k.records["orders"]
+			r := k.kvSecrets["orders"]
 			if len(r.versions) != 1 || r.custom[tagOwnerUID] != self.ownerUID || r.custom[tagRetained] != "" {
-				t.Errorf("the record has %d versions and the metadata %v", len(r.versions), r.custom)
+				t.Errorf("the KV secret has %d versions and the metadata %v", len(r.versions), r.custom)
 			}
 		})
 	}
 }
 
 // TestConflict verifies that the message has the owner and the entry for the provider config, unless
-// the record is not managed by this provider.
+// the KV secret is not managed by this provider.
 func TestConflict(t *testing.T) {
 	got := self.conflict(&openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other", tagOwner: "bank/ledger"})}, "kv/orders")
 	if !strings.Contains(got, "bank/ledger (other)") || !strings.Contains(got, `- {"path":"kv/orders","from":"other","to":"shop/orders"}`) {
@@ -132,6 +133,6 @@ func TestConflict(t *testing.T) {
 	}
 	got = self.conflict(&openbao.Metadata{CustomMetadata: map[string]string{tagOwner: "shop/forged", tagOwnerUID: "forged"}}, "kv/orders")
 	if strings.Contains(got, "forged") || !strings.Contains(got, commonv1alpha1.AdoptionFromUnregistered) || !strings.Contains(got, `"kv/orders"`) {
-		t.Errorf("unexpected message for an unmanaged record: %s", got)
+		t.Errorf("unexpected message for an unmanaged KV secret: %s", got)
 	}
 }

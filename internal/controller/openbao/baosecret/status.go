@@ -19,15 +19,15 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// reportStatus sets the status. If the record does not exist, it keeps the version, which shows
-// that the record existed. It reports the content of the record only if this object holds the
-// record or only observes it.
-func (e *external) reportStatus(mg *v1alpha1.BaoSecret, r record) {
+// reportStatus sets the status. If the KV secret does not exist, it keeps the version, which shows
+// that the KV secret existed. It reports the content of the KV secret only if this object holds the
+// KV secret or only observes it.
+func (e *external) reportStatus(mg *v1alpha1.BaoSecret, r kvSecret) {
 	o := v1alpha1.BaoSecretObservation{
-		Version:        mg.Status.AtProvider.Version,
+		KVVersion:      commonv1alpha1.KVVersion{Version: mg.Status.AtProvider.Version},
 		Mount:          e.mount,
 		Path:           e.path,
-		URL:            recordURL(e.cfg.ExternalAddress(), e.mount, e.path),
+		URL:            dataURL(e.cfg.ExternalAddress(), e.mount, e.path),
 		DeletionPolicy: mg.Spec.ForProvider.DeletionPolicy,
 		Access: &v1alpha1.AccessObservation{
 			Access: e.cfg.Server.Access, Server: e.cfg.ExternalAddress(), Namespace: ptr.Deref(e.cfg.Server.Namespace, ""), CABundle: e.client.CABundle(),
@@ -39,13 +39,13 @@ func (e *external) reportStatus(mg *v1alpha1.BaoSecret, r record) {
 			o.RecordedOwner = commonv1alpha1.RecordedOwner{Namespace: namespace, Name: name, UID: t[tagOwnerUID], OtherCluster: t[tagControlPlane] != e.controlPlane}
 		}
 		if holds(mg, m) || setup.OnlyObserves(mg) {
-			reportRecord(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, r)
+			reportContent(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, r)
 		}
 	}
 	mg.Status.AtProvider = o
 }
 
-func reportRecord(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecretObservation, items []v1alpha1.DataItem, r record) {
+func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecretObservation, items []v1alpha1.DataItem, r kvSecret) {
 	if r.data != nil {
 		o.Version = int64(r.version())
 		for _, i := range items {
@@ -58,19 +58,19 @@ func reportRecord(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecretO
 	if v, ok := r.metadata.Current(); ok {
 		o.CreatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 	}
-	if last, ok := rotationOf(r.metadata, tagRotated); ok && r.version() >= last.version {
-		o.RotationTrigger = last.trigger
+	if last, ok := rotationOf(r.metadata, tagRotated); ok && r.version() >= last.Version {
+		o.RotationTrigger, o.RotationScheduledTime = last.Trigger, last.ScheduledTime
 		// The first version is not a rotation. The server removes old versions.
-		if v, ok := r.metadata.Versions[last.version]; ok && last.version > 1 {
+		if v, ok := r.metadata.Versions[last.Version]; ok && last.Version > 1 {
 			o.RotatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
-		} else if previous.RotationTrigger == last.trigger {
+		} else if previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime) {
 			o.RotatedTime = previous.RotatedTime
 		}
 	}
 }
 
-// recordURL returns the URL of the data in the API of OpenBao.
-func recordURL(address, mount, path string) string {
+// dataURL returns the URL of the data in the API of OpenBao.
+func dataURL(address, mount, path string) string {
 	segments := strings.Split(mount+"/data/"+path, "/")
 	for i := range segments {
 		segments[i] = url.PathEscape(segments[i])
@@ -82,12 +82,12 @@ func recordURL(address, mount, path string) string {
 func (e *external) reportPlan(mg *v1alpha1.BaoSecret, p *plan) {
 	switch {
 	case p.reason != "":
-		setup.Report(mg, e.recorder, setup.Condition(v1alpha1.TypeRecordReady, corev1.ConditionFalse, p.reason, p.message))
+		setup.Report(mg, e.recorder, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, p.reason, p.message))
 		setup.Mark(mg, setup.NotReady(p.reason, p.message))
 	case p.version == 0:
 		// The reason of a failed create remains until a create succeeds.
-		if c := mg.GetCondition(v1alpha1.TypeRecordReady); c.Status != corev1.ConditionUnknown || c.Reason == "" {
-			setup.Mark(mg, setup.Condition(v1alpha1.TypeRecordReady, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
+		if c := mg.GetCondition(v1alpha1.TypeKVSecretReady); c.Status != corev1.ConditionUnknown || c.Reason == "" {
+			setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
 		}
 		setup.Mark(mg, xpv2.Creating())
 	case p.empty():
@@ -96,7 +96,7 @@ func (e *external) reportPlan(mg *v1alpha1.BaoSecret, p *plan) {
 }
 
 func reportStored(mg *v1alpha1.BaoSecret) {
-	setup.Mark(mg, setup.Condition(v1alpha1.TypeRecordReady, corev1.ConditionTrue, v1alpha1.ReasonStored, ""), xpv2.Available())
+	setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionTrue, v1alpha1.ReasonStored, ""), xpv2.Available())
 }
 
 // fail reports an error, and returns it with a reason.
@@ -105,7 +105,7 @@ func (e *external) fail(mg *v1alpha1.BaoSecret, err error) error {
 	if meta.WasDeleted(mg) && (r == v1alpha1.ReasonUnreachable || r == v1alpha1.ReasonSealed) {
 		r = v1alpha1.ReasonDegraded
 	}
-	setup.Mark(mg, setup.Condition(v1alpha1.TypeRecordReady, corev1.ConditionUnknown, r, err.Error()))
+	setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionUnknown, r, err.Error()))
 	return connect.WithReason(err, r)
 }
 

@@ -16,7 +16,7 @@ import (
 )
 
 // TestStatusAccess verifies that the status has the access settings of the provider config, even if
-// the record belongs to another owner.
+// the KV secret belongs to another owner.
 func TestStatusAccess(t *testing.T) {
 	access := v1alpha1.Access{
 		Default:    v1alpha1.AccessKubernetes,
@@ -25,18 +25,20 @@ func TestStatusAccess(t *testing.T) {
 	other := &openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other"})}
 
 	cases := map[string]struct {
-		reason string
-		server v1alpha1.ServerSpec
-		record record
-		want   *v1alpha1.AccessObservation
+		reason   string
+		server   v1alpha1.ServerSpec
+		kvSecret kvSecret
+		want     *v1alpha1.AccessObservation
 	}{
-		"Access": {"The default is the address of the provider.", v1alpha1.ServerSpec{Address: "https://bao.example", Access: access}, record{},
+		"Access": {"The default is the address of the provider.", v1alpha1.ServerSpec{Address: "https://bao.example", Access: access}, kvSecret{},
 			&v1alpha1.AccessObservation{Access: access, Server: "https://bao.example"}},
-		"Namespace": {"A login needs the namespace of OpenBao.", v1alpha1.ServerSpec{Address: "https://bao.example", Namespace: ptr.To("team"), Access: access}, record{},
+		"Namespace": {"A login needs the namespace of OpenBao.", v1alpha1.ServerSpec{Address: "https://bao.example", Namespace: ptr.To("team"), Access: access},
+			kvSecret{},
 			&v1alpha1.AccessObservation{Access: access, Server: "https://bao.example", Namespace: "team"}},
-		"External": {"Clients can need another address.", v1alpha1.ServerSpec{Address: "https://bao.svc", ExternalAddress: ptr.To("https://bao.example"), Access: access}, record{},
+		"External": {"Clients can need another address.",
+			v1alpha1.ServerSpec{Address: "https://bao.svc", ExternalAddress: ptr.To("https://bao.example"), Access: access}, kvSecret{},
 			&v1alpha1.AccessObservation{Access: access, Server: "https://bao.example"}},
-		"OtherOwner": {"The settings do not depend on the record.", v1alpha1.ServerSpec{Address: "https://bao.example", Access: access}, record{metadata: other},
+		"OtherOwner": {"The settings do not depend on the KV secret.", v1alpha1.ServerSpec{Address: "https://bao.example", Access: access}, kvSecret{metadata: other},
 			&v1alpha1.AccessObservation{Access: access, Server: "https://bao.example"}},
 	}
 	for name, tc := range cases {
@@ -45,12 +47,12 @@ func TestStatusAccess(t *testing.T) {
 			e := newExternal(t, c)
 			e.cfg = &connect.OpenBaoConfig{Server: tc.server}
 			s := newBaoSecret()
-			e.reportStatus(s, tc.record)
+			e.reportStatus(s, tc.kvSecret)
 			if diff := cmp.Diff(tc.want, s.Status.AtProvider.Access); diff != "" {
 				t.Errorf("\n%s\ne.reportStatus(...): -want access, +got:\n%s", tc.reason, diff)
 			}
 			before := s.DeepCopy()
-			e.reportStatus(s, tc.record)
+			e.reportStatus(s, tc.kvSecret)
 			if diff := cmp.Diff(before, s); diff != "" {
 				t.Errorf("\n%s\na second call changes the status: -before, +after:\n%s", tc.reason, diff)
 			}
@@ -65,7 +67,7 @@ func TestStatusOwner(t *testing.T) {
 	e, s := newExternal(t, c), newBaoSecret()
 	for controlPlane, other := range map[string]bool{self.controlPlane: false, "there": true} {
 		want := commonv1alpha1.RecordedOwner{Namespace: "shop", Name: "orders", UID: "other", OtherCluster: other}
-		e.reportStatus(s, record{metadata: &openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other", tagControlPlane: controlPlane})}})
+		e.reportStatus(s, kvSecret{metadata: &openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other", tagControlPlane: controlPlane})}})
 		if got := s.Status.AtProvider.RecordedOwner; got != want {
 			t.Errorf("control plane %q: got %v, want %v", controlPlane, got, want)
 		}
@@ -84,7 +86,7 @@ func TestStatusCABundle(t *testing.T) {
 	e := newExternal(t, c)
 	e.cfg.Server.Access = v1alpha1.Access{Default: v1alpha1.AccessShared}
 	s := newBaoSecret()
-	e.reportStatus(s, record{})
+	e.reportStatus(s, kvSecret{})
 	if diff := cmp.Diff(string(bundle), s.Status.AtProvider.Access.CABundle); diff != "" {
 		t.Errorf("e.reportStatus(...): -want CA bundle, +got:\n%s", diff)
 	}

@@ -16,14 +16,14 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// values are the inputs for the data of a record.
+// values are the inputs for the data of a KV secret.
 type values struct {
 	items []v1alpha1.DataItem
-	// current data of the record.
+	// current data of the KV secret.
 	current map[string]json.RawMessage
 	// sources are the values from Secrets, by key.
 	sources map[string]string
-	// lost are the generated keys that were removed from the record.
+	// lost are the generated keys that were removed from the KV secret.
 	lost []string
 	// rotate replaces all generated values.
 	rotate bool
@@ -85,7 +85,7 @@ func (v values) generated(i v1alpha1.DataItem) (string, error) {
 	case current != "":
 		return current, nil
 	case (exists || slices.Contains(v.lost, i.Key)) && !v.recreate:
-		err := fmt.Errorf("generated key %q was removed from the record, or is not a string: restore an earlier version, rotate the record, "+
+		err := fmt.Errorf("generated key %q was removed from the KV secret, or is not a string: restore an earlier version, rotate the KV secret, "+
 			"or ask an administrator to allow a new value with recreate in spec.adoptions of the provider config", i.Key)
 		return "", connect.WithReason(err, v1alpha1.ReasonDataLost)
 	}
@@ -109,8 +109,8 @@ func generatedKeys(items []v1alpha1.DataItem, data map[string]json.RawMessage) s
 	return strings.Join(hashes, " ")
 }
 
-// lostKeys returns the generated keys that were removed from the record.
-func lostKeys(items []v1alpha1.DataItem, r record) []string {
+// lostKeys returns the generated keys that were removed from the KV secret.
+func lostKeys(items []v1alpha1.DataItem, r kvSecret) []string {
 	if r.version() == 0 {
 		return nil
 	}

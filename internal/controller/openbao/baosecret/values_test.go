@@ -53,7 +53,7 @@ func TestDesired(t *testing.T) {
 		want    map[string]string // Without a result, an error is expected.
 		changed bool
 	}{
-		"new record": {
+		"new KV secret": {
 			values{items: items{fixed("user", "shop"), random("pass"), sourced("token")}, sources: map[string]string{"token": "t"}},
 			map[string]string{"user": `"shop"`, "pass": "generated", "token": `"t"`}, true,
 		},
@@ -62,7 +62,8 @@ func TestDesired(t *testing.T) {
 			map[string]string{"user": `"a\u0026b"`, "pass": `"changed by a user"`}, false,
 		},
 		"keys of other users": {
-			values{items: items{fixed("user", "shop")}, current: raw("big", `12345678901234567890`, "dec", `1.10`, "nested", `{"z":[1,2.50],"a":null}`, "html", `"<\u2028>"`)},
+			values{items: items{fixed("user", "shop")}, current: raw("big", `12345678901234567890`, "dec", `1.10`, "nested", `{"z":[1,2.50],"a":null}`, "html",
+				`"<\u2028>"`)},
 			map[string]string{"user": `"shop"`, "big": `12345678901234567890`, "dec": `1.10`, "nested": `{"z":[1,2.50],"a":null}`, "html": `"<\u2028>"`}, true,
 		},
 		"changed values": {
@@ -86,11 +87,14 @@ func TestDesired(t *testing.T) {
 		},
 		"template with a template":            {values: values{items: items{fixed("user", sentinel), rendered("a", "{{ .user }}"), rendered("b", "{{ .a }}")}}},
 		"template with a key of another user": {values: values{items: items{rendered("a", "{{ .other }}")}, current: raw("other", `"`+sentinel+`"`)}},
-		"invalid template":                    {values: values{items: items{sourced("token"), rendered("a", "{{ .token.field }}")}, sources: map[string]string{"token": sentinel}}},
-		"empty password":                      {values: values{items: items{random("pass")}, current: raw("pass", `""`)}},
-		"password that is not a string":       {values: values{items: items{random("pass")}, current: raw("pass", `{"v":"`+sentinel+`"}`)}},
-		"removed password":                    {values: values{items: items{random("second"), random("pass")}, current: raw("second", `"kept"`), lost: []string{"pass"}}},
-		"empty password, rotation":            {values{items: items{random("pass")}, current: raw("pass", `""`), rotate: true}, map[string]string{"pass": "generated"}, true},
+		"invalid template": {values: values{items: items{sourced("token"), rendered("a", "{{ .token.field }}")},
+			sources: map[string]string{"token": sentinel}}},
+		"empty password":                {values: values{items: items{random("pass")}, current: raw("pass", `""`)}},
+		"password that is not a string": {values: values{items: items{random("pass")}, current: raw("pass", `{"v":"`+sentinel+`"}`)}},
+		"removed password": {values: values{items: items{random("second"), random("pass")}, current: raw("second", `"kept"`),
+			lost: []string{"pass"}}},
+		"empty password, rotation": {values{items: items{random("pass")}, current: raw("pass", `""`), rotate: true},
+			map[string]string{"pass": "generated"}, true},
 		"lost passwords, recreate": {
 			values{items: items{random("kept"), random("pass"), random("empty")}, current: raw("kept", `"kept"`, "empty", `""`), lost: []string{"pass"}, recreate: true},
 			map[string]string{"kept": `"kept"`, "pass": "generated", "empty": "generated"}, true,
@@ -121,7 +125,7 @@ func TestDesired(t *testing.T) {
 func TestGeneratedKeys(t *testing.T) {
 	items := []v1alpha1.DataItem{fixed("user", "shop"), random("pass"), random("new")}
 	hashes := generatedKeys(items, raw("user", `"shop"`, "pass", `"x"`))
-	r := record{metadata: &openbao.Metadata{CurrentVersion: 2, CustomMetadata: map[string]string{tagGenerated: hashes}}, data: raw("user", `"shop"`)}
+	r := kvSecret{metadata: &openbao.Metadata{CurrentVersion: 2, CustomMetadata: map[string]string{tagGenerated: hashes}}, data: raw("user", `"shop"`)}
 	if diff := cmp.Diff([]string{"pass"}, lostKeys(items, r)); diff != "" {
 		t.Errorf("lostKeys(...): -want, +got:\n%s", diff)
 	}

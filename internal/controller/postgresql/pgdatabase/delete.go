@@ -25,7 +25,6 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) 
 	}
 	if !exists {
 		e.cache.forget(mg.GetUID())
-		e.owners.Forget(mg)
 	}
 	return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, nil
 }

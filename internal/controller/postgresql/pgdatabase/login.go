@@ -99,6 +99,8 @@ func (l *Login) Reservation(ctx context.Context, mg setup.Object, kind schema.Gr
 type Credential struct {
 	// Version changes with the password. It is empty if there is no password.
 	Version string
+	// KV is the version of the KV secret, if the source is a BaoSecret.
+	KV commonv1alpha1.KVVersion
 	// Message says what is missing if there is no password.
 	Message string
 	// login is the role that the password is for. It is only set if there is a second login.
@@ -225,6 +227,7 @@ func (l *Login) baoCredential(ctx context.Context, name types.NamespacedName, ke
 	}
 	return &Credential{
 		Version: recordVersion(s),
+		KV:      s.Status.AtProvider.KVVersion,
 		get: func(ctx context.Context) ([]string, error) {
 			v, err := baosecret.Read(ctx, l.bao, s, keys...)
 			if err != nil {
@@ -243,7 +246,8 @@ func (l *Login) baoCredential(ctx context.Context, name types.NamespacedName, ke
 }
 
 func recordVersion(s *openbaov1alpha1.BaoSecret) string {
-	return fmt.Sprintf("openbao/%s/%s", s.GetUID(), s.Status.AtProvider.RecordVersion())
+	v := s.Status.AtProvider.KVVersion
+	return fmt.Sprintf("openbao/%s/%d/%d", s.GetUID(), cmp.Or(v.CreatedTime, &metav1.Time{}).Unix(), v.Version)
 }
 
 // VerifySecret logs in with the Secret of a login check, unless it has the password that was verified

@@ -106,7 +106,7 @@ func CredentialChanged() predicate.Funcs {
 			return false
 		}
 		is, ok := u.ObjectNew.(*openbaov1alpha1.BaoSecret)
-		return ok && (was.Status.AtProvider.RecordVersion() != is.Status.AtProvider.RecordVersion() ||
+		return ok && (!was.Status.AtProvider.Equal(is.Status.AtProvider.KVVersion) ||
 			was.GetCondition(xpv2.TypeReady).Status != is.GetCondition(xpv2.TypeReady).Status)
 	}}
 }

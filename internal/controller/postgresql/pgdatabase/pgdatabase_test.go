@@ -210,7 +210,7 @@ func TestOverlapAfterError(t *testing.T) {
 	s.facts.Second = newServerFacts(func(f *postgresql.Facts) { f.Role.SessionsActAsOwner = true })
 	mg := newDatabase(withLoginCheck("app"), func(db *v1alpha1.PGDatabase) {
 		db.Spec.ForProvider.Owner.SecondLogin = &v1alpha1.SecondLogin{Name: "shop_2", UsernameKey: "username"}
-		db.Status.AtProvider.CredentialVersion, db.Status.AtProvider.LoginVerifiedTime = "previous", &past
+		db.Status.AtProvider.CredentialVersion.ID, db.Status.AtProvider.LoginVerifiedTime = "previous", &past
 		db.SetConditions(passed(v1alpha1.TypeLoginVerified))
 	})
 	e := newExternal(t, s, newSecret("login", "shop_2", password), newSecret("app", "shop_2", password))

@@ -58,9 +58,9 @@ func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *plan) {
 		o := &mg.Status.AtProvider
 		o.Extensions = v.installed
 		// Without a source of the password, the last version that logged in stays.
-		changed := v.credentialVersion != "" && o.CredentialVersion != v.credentialVersion
+		changed := v.credentialVersion != "" && o.CredentialVersion.ID != v.credentialVersion
 		if changed {
-			o.CredentialVersion = v.credentialVersion
+			o.CredentialVersion = v1alpha1.CredentialVersion{ID: v.credentialVersion, KV: f.credential.KV}
 		}
 		if v.credentialVersion != "" {
 			o.Login = f.login().Role

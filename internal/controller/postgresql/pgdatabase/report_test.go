@@ -92,8 +92,8 @@ func TestLoginVerifiedTime(t *testing.T) {
 	} {
 		f := newFacts(func(f *facts) { f.verification = &step.verification })
 		e.reportPlan(mg, f, decide(mg, f, e.cfg))
-		if changed := o.LoginVerifiedTime != nil && !o.LoginVerifiedTime.Equal(&past); changed != step.changes || o.CredentialVersion != step.version || o.LoginVerifiedSecret != step.secret {
-			t.Errorf("%s: want a new time: %t, got %s with version %s and Secret %s", step.name, step.changes, o.LoginVerifiedTime, o.CredentialVersion, o.LoginVerifiedSecret)
+		if changed := o.LoginVerifiedTime != nil && !o.LoginVerifiedTime.Equal(&past); changed != step.changes || o.CredentialVersion.ID != step.version || o.LoginVerifiedSecret != step.secret {
+			t.Errorf("%s: want a new time: %t, got %s with version %s and Secret %s", step.name, step.changes, o.LoginVerifiedTime, o.CredentialVersion.ID, o.LoginVerifiedSecret)
 		}
 		o.LoginVerifiedTime = past.DeepCopy()
 	}

@@ -1,9 +1,6 @@
 package pgdatabase
 
 import (
-	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -72,7 +69,7 @@ func previousLogin(mg *v1alpha1.PGDatabase, f *facts) *v1alpha1.PreviousLogin {
 		overlap = d.Duration
 	}
 	// The time is about the current credential only if the status has its version.
-	if o.CredentialVersion == f.credential.Version && isTrue(mg, v1alpha1.TypeLoginVerified) && o.LoginVerifiedTime != nil {
+	if o.CredentialVersion.ID == f.credential.Version && isTrue(mg, v1alpha1.TypeLoginVerified) && o.LoginVerifiedTime != nil {
 		until := metav1.NewTime(o.LoginVerifiedTime.Add(overlap))
 		p.ValidUntil = &until
 	}
@@ -90,21 +87,10 @@ func lastLogin(n postgresql.Names, f *postgresql.Facts) string {
 	if second == nil || second.Role == nil || !second.Role.Login || second.RoleRecord == nil {
 		return n.Role
 	}
-	if f.Role != nil && f.Role.Login && f.RoleRecord != nil && slices.Compare(numbers(f.RoleRecord.CredentialVersion), numbers(second.RoleRecord.CredentialVersion)) > 0 {
+	if f.Role != nil && f.Role.Login && f.RoleRecord != nil && f.RoleRecord.CredentialTime.After(second.RoleRecord.CredentialTime) {
 		return n.Role
 	}
 	return n.Second
-}
-
-// numbers returns the numbers in the version of a password. Later versions of the same record or
-// Secret have higher numbers.
-func numbers(version string) (out []int64) {
-	for part := range strings.SplitSeq(version, "/") {
-		if n, err := strconv.ParseInt(part, 10, 64); err == nil {
-			out = append(out, n)
-		}
-	}
-	return out
 }
 
 // expired reports whether the previous login must lose LOGIN now, by the clock of the server. The

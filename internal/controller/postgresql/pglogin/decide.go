@@ -132,8 +132,8 @@ func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *facts) erro
 func (e *external) report(mg *v1alpha1.PGLogin, f *facts, p *plan) {
 	if v := f.verification; v != nil && !v.rejected {
 		o := &mg.Status.AtProvider
-		changed := o.CredentialVersion != f.password.Version
-		o.CredentialVersion = f.password.Version
+		changed := o.CredentialVersion.ID != f.password.Version
+		o.CredentialVersion = v1alpha1.CredentialVersion{ID: f.password.Version, KV: f.password.KV}
 		if v.login == v1alpha1.ReasonPassed && (changed || o.LoginVerifiedTime == nil) {
 			now := metav1.Now().Rfc3339Copy()
 			o.LoginVerifiedTime = &now

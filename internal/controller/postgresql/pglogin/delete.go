@@ -35,7 +35,6 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGLogin) (ma
 	}
 	if !exists {
 		e.verified.Delete(mg.GetUID())
-		e.owners.Forget(mg)
 	}
 	return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, nil
 }

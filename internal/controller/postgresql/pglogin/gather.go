@@ -88,7 +88,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin) (*facts, er
 		return f, err
 	}
 	// A source with the version in the status has been read before.
-	last := &postgresql.Facts{RoleRecord: &postgresql.Record{CredentialVersion: mg.Status.AtProvider.CredentialVersion}}
+	last := &postgresql.Facts{RoleRecord: &postgresql.Record{CredentialVersion: mg.Status.AtProvider.CredentialVersion.ID}}
 	f.password, err = f.login.Credential(ctx, mg.GetNamespace(), p.PasswordFrom, nil, last)
 	return f, err
 }

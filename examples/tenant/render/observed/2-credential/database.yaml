@@ -38,7 +38,7 @@ spec:
 status:
   observedGeneration: 1
   atProvider:
-    credentialVersion: "1"
+    credentialVersion: {id: "1", kv: {version: 1}}
     consumer:
       host: postgresql.databases.svc
       port: 5432

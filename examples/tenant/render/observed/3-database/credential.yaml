@@ -47,7 +47,7 @@ status:
         audience: openbao
         tokenTTLSeconds: 600
   conditions:
-  - type: RecordReady
+  - type: KVSecretReady
     status: "True"
     reason: Stored
     observedGeneration: 1

@@ -40,7 +40,7 @@ status:
   atProvider:
     databaseOID: 16412
     owner: shop_orders
-    credentialVersion: "1"
+    credentialVersion: {id: "1", kv: {version: 1}}
     deletionPolicy: Retain
     extensions:
     - name: pgcrypto

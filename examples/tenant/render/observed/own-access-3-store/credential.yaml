@@ -49,7 +49,7 @@ status:
     observedGeneration: 1
     reason: Stored
     status: 'True'
-    type: RecordReady
+    type: KVSecretReady
   - lastTransitionTime: '2026-01-02T03:04:05Z'
     observedGeneration: 1
     reason: Available

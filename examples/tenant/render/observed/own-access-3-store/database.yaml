@@ -35,7 +35,7 @@ status:
       host: postgresql.databases.svc
       port: 5432
       sslMode: verify-full
-    credentialVersion: '1'
+    credentialVersion: {id: "1", kv: {version: 1}}
     databaseOID: 16412
     deletionPolicy: Retain
     owner: shop_payments

@@ -1,0 +1,87 @@
+package composite
+
+import (
+	"google.golang.org/protobuf/types/known/structpb"
+	corev1 "k8s.io/api/core/v1"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+)
+
+// Settle keeps the previous status until the composite resource and its claim have the new
+// conditions. It sets Settled when they do.
+//
+// Crossplane writes the status and the conditions in two updates. Each update starts another
+// reconcile, which can read the new status with the old conditions from its cache and write the old
+// conditions again. To avoid this loop, the conditions are updated first, and the status in the
+// next reconcile.
+//
+// Crossplane does not copy conditions to a paused claim, so Settle does not wait for them.
+func (c *Composition) Settle(xr *structpb.Struct, subject Subject) {
+	current := statusOf(xr).ConditionedStatus
+	for _, d := range c.Conditions {
+		if d.differsFrom(current) || !subject.claimPaused && d.differsFrom(subject.claim) {
+			c.Status = PreviousStatus(xr, subject)
+			return
+		}
+	}
+	c.Settled = true
+}
+
+// HasCondition reports whether a composite resource has a condition of this type.
+func HasCondition(xr *structpb.Struct, conditionType string) bool {
+	status := statusOf(xr)
+	return status.GetCondition(xpv2.ConditionType(conditionType)).Reason != ""
+}
+
+// statusOf returns the conditions and the observed generation of an object. An invalid status has
+// none.
+func statusOf(obj *structpb.Struct) xpv2.ManagedResourceStatus {
+	var status xpv2.ManagedResourceStatus
+	if Decode(Pick(obj.GetFields()["status"].GetStructValue(), "conditions", "observedGeneration"), &status) != nil {
+		return xpv2.ManagedResourceStatus{}
+	}
+	return status
+}
+
+// differsFrom reports whether a status has a different condition of this type.
+func (d Condition) differsFrom(s xpv2.ConditionedStatus) bool {
+	is := s.GetCondition(xpv2.ConditionType(d.Type))
+	return is.Reason != "" && (is.Status != d.Status || string(is.Reason) != d.Reason || is.Message != d.Message)
+}
+
+// PreviousStatus returns the current status of a composite resource without the fields of Crossplane.
+func PreviousStatus(xr *structpb.Struct, subject Subject) map[string]any {
+	out := map[string]any{}
+	for k, v := range xr.GetFields()["status"].GetStructValue().AsMap() {
+		switch k {
+		case "conditions", "crossplane", "claimConditionTypes", "connectionDetails":
+		default:
+			out[k] = v
+		}
+	}
+	if g, ok := out["observedGeneration"].(float64); ok && subject.Previous(int64(g)) == 0 {
+		delete(out, "observedGeneration")
+	}
+	return out
+}
+
+// ObservedGeneration returns the value for status.observedGeneration.
+//
+// Crossplane writes the status first and the conditions later. If the new generation is not ready,
+// but the condition Ready is still True, clients would read the new generation as ready. The
+// previous generation stays until Ready is False. The same applies to the claim, because Crossplane
+// copies the status to it in the same order.
+func ObservedGeneration(xr *structpb.Struct, subject Subject, ready bool) int64 {
+	if ready && !subject.ClaimDiffers {
+		return subject.Generation
+	}
+	s := statusOf(xr)
+	if subject.ClaimDiffers {
+		return subject.Previous(s.ObservedGeneration)
+	}
+	stillReady := s.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue || subject.claim.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+	if stillReady && s.ObservedGeneration > 0 && s.ObservedGeneration < subject.Generation {
+		return s.ObservedGeneration
+	}
+	return subject.Generation
+}

@@ -1,0 +1,163 @@
+package secretcontract
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/functions/internal/composite"
+	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
+	"github.com/ryuvia/provider-terdut/functions/internal/names"
+	"github.com/ryuvia/provider-terdut/internal/contract"
+)
+
+// A provision creates the Secret of a contract with a BaoSecret, a SecretStore and an
+// ExternalSecret. The KV secret is retained when the contract is deleted.
+//
+// It never changes an existing Secret. External Secrets takes over Secrets without an owner, so the
+// ExternalSecret is composed only after the SecretCheck has verified that no Secret has this name.
+type provision struct {
+	*delivery.Delivery
+
+	spec         *v1alpha1.Provision
+	requiredKeys []string
+	store        delivery.Store
+}
+
+// newProvision returns the provision of a contract, or nil if it has none.
+func newProvision(b *composite.Builder, spec v1alpha1.SecretContractSpec) *provision {
+	if spec.Provision == nil {
+		return nil
+	}
+	setDefaults(spec.Provision)
+	p := &provision{Delivery: delivery.Get(b, ""), spec: spec.Provision, store: delivery.GetStore(b, delivery.ResourceNamespaceStore)}
+	p.Config, p.Secret = p.spec.BaoRef.Name, spec.SecretRef.Name
+	p.Path = names.ContractPath(b.Subject.Namespace, ptr.Deref(p.spec.Path, b.Subject.Name))
+	p.ConflictAdvice = "create the contract again with the name of another Secret."
+	for _, r := range spec.RequiredKeys {
+		p.requiredKeys = append(p.requiredKeys, r.Name)
+	}
+	// An ExternalSecret for another Secret does not count, because the new name may not be free.
+	if es := p.ExternalSecret; es.Spec.Target.Name != p.Secret {
+		es.Exists, es.Conditions = false, composite.Conditions{}
+	}
+	b.Fail(p.validate(spec))
+	return p
+}
+
+// Defaults of a Provision. The API server also sets them, but not for crossplane render.
+const (
+	defaultConfig = "default"
+	defaultLength = 32
+)
+
+func setDefaults(s *v1alpha1.Provision) {
+	s.BaoRef.Name = cmp.Or(s.BaoRef.Name, defaultConfig)
+	s.SecretStoreRef.Kind = cmp.Or(s.SecretStoreRef.Kind, delivery.SharedStore.Kind)
+	s.SecretStoreRef.Name = cmp.Or(s.SecretStoreRef.Name, delivery.SharedStore.Name)
+	for i := range s.Keys {
+		if g := s.Keys[i].Generate; g != nil {
+			g.Length = cmp.Or(g.Length, defaultLength)
+		}
+	}
+}
+
+// validate rejects values for which the API server would reject a composed resource.
+func (p *provision) validate(in v1alpha1.SecretContractSpec) error {
+	if in.ExternalSecretRef != nil {
+		return errors.New("spec.externalSecretRef: must not be set with provision, which creates its own ExternalSecret")
+	}
+	if k := p.spec.SecretStoreRef.Kind; k != delivery.SharedStore.Kind && k != delivery.StoreKind {
+		return errors.New("spec.provision.secretStoreRef.kind: must be ClusterSecretStore or SecretStore")
+	}
+	if len(p.spec.Keys) == 0 {
+		return errors.New("spec.provision.keys: required")
+	}
+	for i, k := range p.spec.Keys {
+		switch {
+		case !slices.Contains(p.requiredKeys, k.Name):
+			return fmt.Errorf("spec.provision.keys[%d].name: must be one of requiredKeys", i)
+		case (k.Value == nil) == (k.Generate == nil):
+			return fmt.Errorf("spec.provision.keys[%d]: set exactly one of value and generate", i)
+		}
+	}
+	return nil
+}
+
+// compose composes the resources, and returns the condition Provisioned. The argument has the
+// conditions of the SecretCheck, or none if it has no current result.
+func (p *provision) compose(result xpv2.ConditionedStatus) composite.Condition {
+	const ct, waiting = v1alpha1.TypeProvisioned, "The Secret is delivered after its data is stored in OpenBao."
+	available, taken := secretAvailability(result)
+	started := available || p.BaoSecret.Exists || p.ExternalSecret.Exists
+	if started {
+		parameters := openbaov1alpha1.BaoSecretParameters{DeletionPolicy: commonv1alpha1.DeletionRetain}
+		if r := p.spec.Rotation; r != nil {
+			parameters.Rotation = &openbaov1alpha1.Rotation{Trigger: r.Trigger}
+		}
+		for _, k := range p.spec.Keys {
+			parameters.Data = append(parameters.Data, openbaov1alpha1.DataItem{Key: k.Name, Value: k.Value, Generate: k.Generate})
+		}
+		p.ComposeBaoSecret(parameters, p.requiredKeys)
+	}
+	store, storeReady := p.composeStore()
+	// Wait until this contract owns the KV secret. Otherwise, a shared store could deliver that of
+	// another owner.
+	if p.ExternalSecret.Exists || p.BaoSecret.Ready() && storeReady && available {
+		p.ComposeExternalSecret(p.SelectStore(store, storeReady), p.KV().KVVersion, nil)
+	}
+
+	stored, delivered := p.StoredCondition(ct, waiting), p.DeliveredCondition(ct, waiting)
+	switch {
+	case taken && !p.ExternalSecret.Exists:
+		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q exists and does not belong to this contract: %s", p.Secret, p.ConflictAdvice)
+	case !started:
+		return composite.Waiting(ct, "The Secret is created after the SecretCheck has verified that no Secret has this name.")
+	case stored.Status != corev1.ConditionTrue:
+		return stored
+	case !storeReady && !p.ExternalSecret.Exists:
+		return p.store.NamespaceCondition(ct)
+	case p.ExternalSecret.Exists && p.ExternalSecret.Conditions.None():
+		delivered.Message = fmt.Sprintf("External Secrets has not processed the current spec of %s yet.", p.ExternalSecret)
+	case !storeReady && p.ExternalSecret.Ready():
+		// The Secret is current, but the next version may not arrive.
+		delivered.Message = p.store.NamespaceCondition(ct).Message
+	}
+	return delivered
+}
+
+// secretAvailability interprets the result of the SecretCheck. The Secret is available if it does not
+// exist or this contract delivers it. It is taken if it exists without this contract's ExternalSecret.
+func secretAvailability(result xpv2.ConditionedStatus) (available, taken bool) {
+	exists, delivered := result.GetCondition(secretsv1alpha1.TypeSecretExists), result.GetCondition(secretsv1alpha1.TypeExternalSecretReady)
+	if exists.Status != corev1.ConditionTrue {
+		return exists.Status == corev1.ConditionFalse && exists.Reason == contract.ReasonSecretNotFound, false
+	}
+	taken = delivered.Status == corev1.ConditionFalse && delivered.Reason == contract.ReasonExternalSecretNotFound
+	return delivered.Status == corev1.ConditionTrue, taken
+}
+
+// composeStore composes the SecretStore of the contract while it is wanted or in use. It returns the
+// wanted store, and reports whether that is ready.
+func (p *provision) composeStore() (v1alpha1.SecretStoreReference, bool) {
+	method := p.Method(p.spec.SecretStoreRef)
+	if method != openbaov1alpha1.AccessShared {
+		// Contracts use the method Namespace in place of Kubernetes.
+		p.store.ComposeForNamespace(p.KV())
+		return p.store.Reference(), method != "" && p.store.Ready()
+	}
+	if p.store.Exists && p.SwitchingTo(p.spec.SecretStoreRef) {
+		p.store.ComposeForNamespace(p.KV())
+	}
+	return p.spec.SecretStoreRef, true
+}

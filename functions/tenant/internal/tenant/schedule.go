@@ -1,0 +1,112 @@
+package tenant
+
+import (
+	"fmt"
+	"hash/fnv"
+	"slices"
+	"time"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
+
+	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/functions/internal/composite"
+)
+
+// slotLength is how long an automatic rotation can start. It is longer than composite.ReadyTTL, so
+// that Crossplane calls the function in each slot.
+const slotLength = 30 * time.Minute
+
+// rotationTime returns when the next automatic rotation starts. It is zero without a schedule.
+//
+// Nothing stores the schedule. An overdue rotation starts in the next slot, and then the new password
+// has a new age. Each Tenant has its own slot, so that the rotations of many Tenants are spread over
+// the window or, without a window, over the day.
+func (t *tenant) rotationTime() time.Time {
+	r, from := t.spec.Rotation, t.createdTime()
+	if r == nil || r.Every == nil || from.IsZero() {
+		return time.Time{}
+	}
+	// The clock of OpenBao can be behind.
+	if last := t.lastRotation().ScheduledTime; last != nil && last.After(from) && !last.After(t.in.Now) {
+		from = last.Time
+	}
+	due := from.Add(r.Every.Duration)
+
+	window, length := v1alpha1.RotationWindow{Start: "00:00"}, 24*time.Hour
+	if r.Window != nil {
+		window, length = *r.Window, defaultWindow
+	}
+	if window.Duration != nil {
+		length = window.Duration.Duration
+	}
+	start, _ := time.Parse("15:04", window.Start) // validate has checked it.
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(t.Subject.UID)) // It returns no error.
+	offset := time.Duration(h.Sum64() % uint64(length-slotLength)).Truncate(time.Second)
+
+	first := t.in.Now.UTC()
+	if due.After(first) {
+		first = due.UTC()
+	}
+	for day := first.AddDate(0, 0, -1); ; day = day.AddDate(0, 0, 1) {
+		opens := time.Date(day.Year(), day.Month(), day.Day(), start.Hour(), start.Minute(), 0, 0, time.UTC)
+		slot := opens.Add(offset)
+		if !slot.Before(due) && t.in.Now.Before(slot.Add(slotLength)) && (len(window.Days) == 0 || slices.Contains(window.Days, opens.Weekday().String())) {
+			return slot
+		}
+	}
+}
+
+// createdTime returns when the current password was generated. It is zero if that is unknown.
+func (t *tenant) createdTime() time.Time {
+	switch kv := t.credential.KV(); {
+	case kv.Version == 0:
+		return time.Time{}
+	case kv.RotatedTime != nil:
+		return kv.RotatedTime.Time
+	}
+	return composite.Time(t.credential.BaoSecret.Metadata.CreationTimestamp)
+}
+
+// requiredInstance is the requirement for the ClusterProviderConfig of the PostgreSQL server. The
+// function reads it only before an automatic rotation.
+const requiredInstance = "instance"
+
+// heartbeatValid is how old the heartbeat of a provider that runs can be. It writes one each minute,
+// and waits for two minutes after a start.
+const heartbeatValid = 5 * time.Minute
+
+// refreshValid is how old the last refresh of an ExternalSecret can be while External Secrets runs. It
+// refreshes each one once an hour.
+const refreshValid = 2 * time.Hour
+
+// automaticRotationWaits says why an automatic rotation cannot start now. It is empty if everything
+// that the rotation needs works. Rotations of other Tenants do not count: a user could stop them all
+// with one that fails.
+//
+// The heartbeat shows that the provider runs. Otherwise it would start the rotation later, outside the
+// window. The heartbeat also reveals a wrong clock.
+func (t *tenant) automaticRotationWaits() string {
+	if !t.database.Ready() || !t.credential.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced) || !t.credential.Synced() {
+		return messageRotationWaits
+	}
+	if t.in.Now.Sub(composite.Time(t.credential.ExternalSecret.Status.RefreshTime)) > refreshValid {
+		return fmt.Sprintf("The automatic rotation waits until External Secrets refreshes ExternalSecret %q.", t.credential.ExternalSecret.Metadata.Name)
+	}
+	name := t.spec.InstanceRef.Name
+	t.requirements = map[string]*fnv1.ResourceSelector{requiredInstance: {
+		ApiVersion: postgresqlv1alpha1.SchemeGroupVersion.String(), Kind: composite.ClusterProviderConfig,
+		Match: &fnv1.ResourceSelector_MatchName{MatchName: name},
+	}}
+	config := struct {
+		Status postgresqlv1alpha1.ProviderConfigStatus `json:"status"`
+	}{}
+	items := t.in.Required[requiredInstance]
+	if len(items) == 0 || composite.Decode(composite.Pick(items[0], "status"), &config) != nil ||
+		config.Status.Heartbeat == nil || t.in.Now.Sub(config.Status.Heartbeat.Last.Time) > heartbeatValid {
+		return fmt.Sprintf("The automatic rotation waits until the status of ClusterProviderConfig %q has a new heartbeat.", name)
+	}
+	return ""
+}

@@ -1,0 +1,108 @@
+package baosecret
+
+import (
+	"context"
+	"encoding/json"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
+)
+
+// A rotation is a request for new values, and the version that has them. The custom metadata stores
+// it as JSON: in tagRotating before the version is written, and in tagRotated afterwards. If
+// tagRotating exists, the rotation was interrupted.
+type rotation struct {
+	Trigger       string       `json:"trigger"`
+	ScheduledTime *metav1.Time `json:"scheduledTime,omitempty"`
+	Version       int          `json:"version"`
+}
+
+func newRotation(request *v1alpha1.Rotation, version int) rotation {
+	return rotation{Trigger: request.Trigger, ScheduledTime: request.ScheduledTime, Version: version}
+}
+
+func (r rotation) String() string {
+	text, _ := json.Marshal(r) //nolint:errchkjson // These types can always be encoded.
+	return string(text)
+}
+
+// rotationOf returns the rotation in a tag, and reports whether there is one.
+func rotationOf(m *openbao.Metadata, tag string) (rotation, bool) {
+	var r rotation
+	ok := m != nil && json.Unmarshal([]byte(m.CustomMetadata[tag]), &r) == nil
+	return r, ok
+}
+
+// fulfils reports whether a request needs no other rotation than this one. An empty field requests
+// nothing, so a BaoSecret that is created again without it keeps its values.
+func (r rotation) fulfils(request *v1alpha1.Rotation) bool {
+	return (request.Trigger == "" || request.Trigger == r.Trigger) && (request.ScheduledTime == nil || request.ScheduledTime.Equal(r.ScheduledTime))
+}
+
+// rotationPlan has the changes of the custom metadata before and after the data is written.
+type rotationPlan struct {
+	// values is true if the generated values are replaced.
+	values        bool
+	before, after map[string]string
+}
+
+// rotate decides whether the generated values are replaced. The argument rotated is from the facts.
+func rotate(p v1alpha1.BaoSecretParameters, r kvSecret, owner identity, rotated bool) rotationPlan {
+	plan := rotationPlan{before: map[string]string{}, after: map[string]string{}}
+	if p.Rotation == nil || p.Rotation.Trigger == "" && p.Rotation.ScheduledTime == nil {
+		return plan
+	}
+	last, ok := rotationOf(r.metadata, tagRotated)
+	switch {
+	case ok && last.fulfils(p.Rotation):
+		plan.before[tagRotating] = ""
+	case r.version() == 0 || newOwner(r.metadata, owner):
+		// New values, and the values of an adopted KV secret, are not rotated.
+		plan.before[tagRotating], plan.before[tagRotated] = "", newRotation(p.Rotation, max(r.version(), 1)).String()
+	case rotated:
+		plan.after[tagRotating], plan.after[tagRotated] = "", r.metadata.CustomMetadata[tagRotating]
+	default:
+		next := newRotation(p.Rotation, r.version()+1).String()
+		plan.values = true
+		plan.before[tagRotating] = next
+		plan.after[tagRotating], plan.after[tagRotated] = "", next
+	}
+	return plan
+}
+
+// rotated reports whether an interrupted rotation has written its version: all generated values
+// differ from the previous version. If one of the versions cannot be read any more, it is true,
+// because a second rotation is worse than a missing one.
+func (e *external) rotated(ctx context.Context, p v1alpha1.BaoSecretParameters, r kvSecret) (bool, error) {
+	started, ok := rotationOf(r.metadata, tagRotating)
+	if !ok || p.Rotation == nil || !started.fulfils(p.Rotation) || r.version() < started.Version {
+		return false, nil
+	}
+	if started.Version <= 1 {
+		return true, nil
+	}
+	var versions [2]*openbao.Data
+	for i := range versions {
+		d, err := e.client.ReadData(ctx, e.mount, e.path, started.Version-1+i)
+		if openbao.IsNotFound(err) || openbao.IsDeleted(err) {
+			return true, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		versions[i] = d
+	}
+	for _, i := range p.Data {
+		if i.Generate == nil {
+			continue
+		}
+		before, existed := versions[0].Text(i.Key)
+		after, exists := versions[1].Text(i.Key)
+		if existed && (!exists || before == after) {
+			return false, nil
+		}
+	}
+	return true, nil
+}
