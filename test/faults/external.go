@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -22,7 +21,7 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// registry is the database with the provider's ownership records.
+// registry is the database with the provider's ownership registry.
 const registry = "terdut"
 
 // composedKinds are the kinds of all objects that exist for a Tenant.
@@ -33,12 +32,12 @@ var composedKinds = []schema.GroupVersionKind{
 }
 
 // composed returns the number of objects in a namespace by kind, without zeros.
-func (w *world) composed(ctx context.Context, ns string) (map[string]int, error) {
+func (env *environment) composed(ctx context.Context, ns string) (map[string]int, error) {
 	n := map[string]int{}
 	for _, gvk := range composedKinds {
 		l := &unstructured.UnstructuredList{}
 		l.SetGroupVersionKind(gvk)
-		if err := w.p.Client.List(ctx, l, client.InNamespace(ns)); err != nil {
+		if err := env.p.Client.List(ctx, l, client.InNamespace(ns)); err != nil {
 			return nil, fmt.Errorf("cannot list %s: %w", gvk.Kind, err)
 		}
 		if len(l.Items) > 0 {
@@ -50,123 +49,106 @@ func (w *world) composed(ctx context.Context, ns string) (map[string]int, error)
 
 // external is what exists for a namespace on PostgreSQL and OpenBao. It contains no secret values.
 type external struct {
-	Databases, Roles, Rows, Records []string
-	// Version is the current version of the record, and Versions the number of versions.
+	Databases, Roles, Rows, KVSecrets []string
+	// Version is the current version of the KV secret, and Versions the number of versions.
 	Version, Versions string
-	RecordOwner       string
-	// ConnectionLimit of the role.
-	ConnectionLimit int
+	KVOwner           string
+	// ConnectionLimits of the roles.
+	ConnectionLimits []string
 	// Extensions in the database.
 	Extensions []string
 }
 
 // external reads the servers.
-func (w *world) external(ctx context.Context, ns string) (*external, error) {
+func (env *environment) external(ctx context.Context, ns string) (*external, error) {
 	o := &external{}
-	c, err := w.p.Plane.Postgres.Connect(ctx, registry)
-	if err != nil {
-		return nil, fmt.Errorf("cannot connect to PostgreSQL: %w", err)
-	}
-	defer c.Close(ctx)
+	var err error
 	for into, sql := range map[*[]string]string{
-		&o.Databases: "SELECT datname FROM pg_database WHERE datname LIKE $1 ORDER BY 1",
-		&o.Roles:     "SELECT rolname FROM pg_roles WHERE rolname LIKE $1 ORDER BY 1",
+		&o.Databases:        "SELECT datname FROM pg_database WHERE datname LIKE $1 ORDER BY 1",
+		&o.Roles:            "SELECT rolname FROM pg_roles WHERE rolname LIKE $1 ORDER BY 1",
+		&o.ConnectionLimits: "SELECT rolconnlimit::text FROM pg_roles WHERE rolname LIKE $1",
 		&o.Rows: `SELECT concat_ws(' ', kind, name, state, owner_uid, deletion_policy, regexp_replace(credential_version, '^.*/', ''))
 			FROM terdut_registry.object WHERE name LIKE $1 ORDER BY kind`,
 	} {
-		rows, err := c.Query(ctx, sql, strings.ReplaceAll(ns, "_", `\_`)+`\_%`)
-		if err != nil {
-			return nil, fmt.Errorf("cannot query PostgreSQL: %w", err)
-		}
-		if *into, err = pgx.CollectRows(rows, pgx.RowTo[string]); err != nil {
-			return nil, fmt.Errorf("cannot query PostgreSQL: %w", err)
-		}
-	}
-	root := w.p.Plane.OpenBao.Root().Logical()
-	l, err := root.ListWithContext(ctx, openbao.Mount+"/metadata/tenants/"+ns)
-	if err != nil {
-		return nil, fmt.Errorf("cannot list records: %w", err)
-	}
-	if l != nil {
-		for _, k := range l.Data["keys"].([]any) {
-			o.Records = append(o.Records, fmt.Sprint(k))
-		}
-	}
-	if slices.Contains(o.Records, tenantName) {
-		m, err := root.ReadWithContext(ctx, openbao.Mount+"/metadata/tenants/"+ns+"/"+tenantName)
-		if err != nil {
-			return nil, fmt.Errorf("cannot read record: %w", err)
-		}
-		o.Version, o.Versions = fmt.Sprint(m.Data["current_version"]), fmt.Sprint(len(m.Data["versions"].(map[string]any)))
-		custom, _ := m.Data["custom_metadata"].(map[string]any)
-		o.RecordOwner, _ = custom["terdut-owner-uid"].(string)
-	}
-	database := ns + "_" + tenantName
-	if slices.Contains(o.Roles, database) {
-		if err := c.QueryRow(ctx, "SELECT rolconnlimit FROM pg_roles WHERE rolname = $1", database).Scan(&o.ConnectionLimit); err != nil {
-			return nil, fmt.Errorf("cannot query role: %w", err)
-		}
-	}
-	if slices.Contains(o.Databases, database) {
-		if o.Extensions, err = w.extensions(ctx, database); err != nil {
+		if *into, err = env.query(ctx, registry, sql, ns+`\_%`); err != nil {
 			return nil, err
 		}
 	}
-	return o, nil
+	root := env.p.Plane.OpenBao.Root().Logical()
+	l, err := root.ListWithContext(ctx, openbao.Mount+"/metadata/tenants/"+ns)
+	if err != nil {
+		return nil, fmt.Errorf("cannot list KV secrets: %w", err)
+	}
+	if l != nil {
+		for _, k := range l.Data["keys"].([]any) {
+			o.KVSecrets = append(o.KVSecrets, fmt.Sprint(k))
+		}
+	}
+	if slices.Contains(o.KVSecrets, tenantName) {
+		m, err := root.ReadWithContext(ctx, openbao.Mount+"/metadata/tenants/"+ns+"/"+tenantName)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read KV secret: %w", err)
+		}
+		o.Version, o.Versions = fmt.Sprint(m.Data["current_version"]), fmt.Sprint(len(m.Data["versions"].(map[string]any)))
+		custom, _ := m.Data["custom_metadata"].(map[string]any)
+		o.KVOwner, _ = custom["terdut-owner-uid"].(string)
+	}
+	if len(o.Databases) > 0 {
+		o.Extensions, err = env.query(ctx, o.Databases[0], "SELECT extname FROM pg_extension WHERE extname <> 'plpgsql' ORDER BY 1")
+	}
+	return o, err
 }
 
-func (w *world) extensions(ctx context.Context, database string) ([]string, error) {
-	c, err := w.p.Plane.Postgres.Connect(ctx, database)
+// query returns the rows of a query with one column.
+func (env *environment) query(ctx context.Context, database, sql string, args ...any) ([]string, error) {
+	c, err := env.p.Plane.Postgres.Connect(ctx, database)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to PostgreSQL: %w", err)
 	}
 	defer c.Close(ctx)
-	rows, err := c.Query(ctx, "SELECT extname FROM pg_extension WHERE extname <> 'plpgsql' ORDER BY 1")
-	if err != nil {
-		return nil, fmt.Errorf("cannot query extensions: %w", err)
-	}
+	rows, _ := c.Query(ctx, sql, args...) // CollectRows returns the error.
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
 // empty returns an error if anything is left in a namespace or on the servers.
-func (w *world) empty(ctx context.Context, ns string) error {
-	got, err := w.external(ctx, ns)
+func (env *environment) empty(ctx context.Context, ns string) error {
+	got, err := env.external(ctx, ns)
 	if err != nil {
 		return err
 	}
-	composed, err := w.composed(ctx, ns)
+	composed, err := env.composed(ctx, ns)
 	if err != nil {
 		return err
 	}
 	return errors.Join(differs("servers", &external{}, got), differs("objects", map[string]int{}, composed))
 }
 
-// password returns the password in the Tenant's OpenBao record. It must not be printed.
-func (w *world) password(ctx context.Context, ns string) (string, error) {
-	s, err := w.p.Plane.OpenBao.Root().Logical().ReadWithContext(ctx, openbao.Mount+"/data/tenants/"+ns+"/"+tenantName)
+// password returns the password in the Tenant's KV secret. It must not be printed.
+func (env *environment) password(ctx context.Context, ns string) (string, error) {
+	s, err := env.p.Plane.OpenBao.Root().Logical().ReadWithContext(ctx, openbao.Mount+"/data/tenants/"+ns+"/"+tenantName)
 	if err != nil || s == nil {
-		return "", errors.New("cannot read the OpenBao record")
+		return "", errors.New("cannot read the KV secret")
 	}
 	data, _ := s.Data["data"].(map[string]any)
 	v, ok := data["password"].(string)
 	if !ok {
-		return "", errors.New("the OpenBao record has no password")
+		return "", errors.New("the KV secret has no password")
 	}
 	return v, nil
 }
 
 // secret returns the data of the Tenant's Secret. It must not be printed.
-func (w *world) secret(ctx context.Context, ns string) (map[string][]byte, error) {
+func (env *environment) secret(ctx context.Context, ns string) (map[string][]byte, error) {
 	s := &corev1.Secret{}
-	if err := w.p.Client.Get(ctx, types.NamespacedName{Namespace: ns, Name: tenantName + "-db"}, s); err != nil {
+	if err := env.p.Client.Get(ctx, types.NamespacedName{Namespace: ns, Name: tenantName + "-db"}, s); err != nil {
 		return nil, fmt.Errorf("cannot get the Tenant's Secret: %w", err)
 	}
 	return s.Data, nil
 }
 
 // login logs in to the PostgreSQL server.
-func (w *world) login(ctx context.Context, database, user, password string) error {
-	cfg, err := pgx.ParseConfig(w.p.Plane.Postgres.ConnString("postgres"))
+func (env *environment) login(ctx context.Context, database, user, password string) error {
+	cfg, err := pgx.ParseConfig(env.p.Plane.Postgres.ConnString("postgres"))
 	if err != nil {
 		return errors.New("cannot parse connection string")
 	}

@@ -2,11 +2,7 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
-	"encoding/pem"
-	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -16,7 +12,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
@@ -36,84 +31,38 @@ type httpProxy struct {
 	classify func(*http.Request) (ns, write string)
 }
 
-func kvProxy(i *injector, address string) (*httpProxy, error) {
-	u, err := url.Parse(address)
+// newHTTPProxy returns a proxy that is not started yet.
+func newHTTPProxy(i *injector, srv server, target *rest.Config, classify func(*http.Request) (ns, write string)) (*httpProxy, error) {
+	u, err := url.Parse(target.Host)
 	if err != nil {
-		return nil, fmt.Errorf("cannot parse address of OpenBao: %w", err)
+		return nil, fmt.Errorf("cannot parse address of %s: %w", srv, err)
 	}
-	p := &httpProxy{server: serverKV, injector: i, forward: forwardTo(u, &http.Transport{}), classify: kvWrite}
-	p.Server = httptest.NewServer(p)
-	return p, nil
-}
-
-func apiProxy(i *injector, cfg *rest.Config) (*httpProxy, error) {
-	u, err := url.Parse(cfg.Host)
+	// Requests keep the credentials of the provider.
+	t, err := rest.TransportFor(rest.AnonymousClientConfig(target))
 	if err != nil {
-		return nil, fmt.Errorf("cannot parse address of the API server: %w", err)
+		return nil, fmt.Errorf("cannot create transport for %s: %w", srv, err)
 	}
-	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(cfg.CAData) {
-		return nil, errors.New("cannot read the CA of the API server")
-	}
-	t := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, ForceAttemptHTTP2: true}
-	p := &httpProxy{server: serverAPI, injector: i, forward: forwardTo(u, t), classify: apiWrite}
-	p.Server = httptest.NewUnstartedServer(p)
-	p.EnableHTTP2 = true
-	p.Config.ErrorLog = log.New(io.Discard, "", 0) // It would log each closed connection.
-	p.StartTLS()
-	return p, nil
-}
-
-// through returns a client configuration that uses the proxy.
-func (p *httpProxy) through(cfg *rest.Config) *rest.Config {
-	cfg = rest.CopyConfig(cfg)
-	cfg.Host = p.URL
-	cfg.CAData = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: p.Certificate().Raw})
-	return cfg
-}
-
-func forwardTo(u *url.URL, t http.RoundTripper) *httputil.ReverseProxy {
-	return &httputil.ReverseProxy{
+	p := &httpProxy{server: srv, injector: i, classify: classify, forward: &httputil.ReverseProxy{
 		Rewrite:       func(r *httputil.ProxyRequest) { r.SetURL(u) },
 		FlushInterval: -1, // Watches need it.
 		Transport:     t,
 		ErrorHandler:  func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) },
-	}
+	}}
+	p.Server = httptest.NewUnstartedServer(p)
+	p.EnableHTTP2 = true
+	p.Config.ErrorLog = log.New(io.Discard, "", 0) // It would log each closed connection.
+	return p, nil
 }
 
 // ServeHTTP forwards a request or injects a fault.
 func (p *httpProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ns, write := p.classify(r)
-	var f fault
-	if write != "" {
-		f = p.injector.write(p.server, ns, write)
-	} else {
-		f = p.injector.read(p.server)
-	}
-	switch f {
-	case faultKillBefore:
-		p.injector.kill()
-		panic(http.ErrAbortHandler)
+	switch f := p.injector.faultOf(p.server, ns, write); f {
+	case "":
+		p.forward.ServeHTTP(w, r)
 	case faultDown:
 		if p.server == serverAPI && write != "" {
-			go p.injector.cut() // It waits for this request to end.
-		}
-		panic(http.ErrAbortHandler)
-	case faultRefused:
-		panic(http.ErrAbortHandler)
-	case faultLate:
-		late := r.Clone(context.WithoutCancel(r.Context()))
-		time.Sleep(lateness)
-		p.forward.ServeHTTP(httptest.NewRecorder(), late)
-		panic(http.ErrAbortHandler)
-	case faultKillAfter, faultLost, faultSlow:
-		a := httptest.NewRecorder()
-		p.forward.ServeHTTP(a, r)
-		switch f {
-		case faultKillAfter:
-			p.injector.kill()
-		case faultSlow:
-			time.Sleep(lateness)
+			go p.CloseClientConnections() // It waits for this request to end.
 		}
 		panic(http.ErrAbortHandler)
 	case faultSealed:
@@ -125,7 +74,8 @@ func (p *httpProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case faultConflict:
 		p.fail(w, http.StatusConflict, "the object has been modified; please apply your changes to the latest version and try again")
 	default:
-		p.forward.ServeHTTP(w, r)
+		p.injector.interrupt(f, func() { p.forward.ServeHTTP(httptest.NewRecorder(), r.WithContext(context.WithoutCancel(r.Context()))) })
+		panic(http.ErrAbortHandler)
 	}
 }
 
@@ -148,14 +98,14 @@ func (p *httpProxy) fail(w http.ResponseWriter, code int, message string) {
 
 var writeMethods = []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
 
-// kvWrite classifies writes to records at tenants/<namespace>/<name>.
+// kvWrite classifies writes to KV secrets at tenants/<namespace>/<name>.
 func kvWrite(r *http.Request) (ns, write string) {
 	engine, below, ok := strings.Cut(strings.TrimPrefix(r.URL.Path, "/v1/"+openbao.Mount+"/"), "/")
 	if !ok || !slices.Contains(writeMethods, r.Method) || engine != "data" && engine != "metadata" {
 		return "", ""
 	}
-	if parts := strings.Split(below, "/"); len(parts) == 3 {
-		ns = parts[1]
+	if segments := strings.Split(below, "/"); len(segments) == 3 {
+		ns = segments[1]
 	}
 	if r.Method == http.MethodDelete {
 		return ns, "delete " + engine
@@ -166,13 +116,13 @@ func kvWrite(r *http.Request) (ns, write string) {
 // apiWrite classifies writes to namespaced objects. Events and leases are not part of an operation.
 func apiWrite(r *http.Request) (ns, write string) {
 	_, below, ok := strings.Cut(r.URL.Path, "/namespaces/")
-	parts := strings.Split(below, "/")
-	if !ok || len(parts) < 2 || !slices.Contains(writeMethods, r.Method) || parts[1] == "events" || parts[1] == "leases" {
+	segments := strings.Split(below, "/")
+	if !ok || len(segments) < 2 || !slices.Contains(writeMethods, r.Method) || segments[1] == "events" || segments[1] == "leases" {
 		return "", ""
 	}
-	what := parts[1]
-	if len(parts) > 3 {
-		what += "/" + parts[3]
+	what := segments[1]
+	if len(segments) > 3 {
+		what += "/" + segments[3]
 	}
-	return parts[0], strings.ToLower(r.Method) + " " + what
+	return segments[0], strings.ToLower(r.Method) + " " + what
 }

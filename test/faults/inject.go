@@ -83,8 +83,6 @@ type injection struct {
 type injector struct {
 	// kill kills the provider.
 	kill func()
-	// cut closes all connections to the API server.
-	cut func()
 
 	mu         sync.Mutex
 	operations map[string]*progress
@@ -124,23 +122,28 @@ func (i *injector) state(ns string) progress {
 	return p
 }
 
-// write counts a write and returns its fault, if any. Writes for no Tenant have an empty namespace.
-func (i *injector) write(srv server, ns, what string) fault {
+// faultOf counts a write and returns the fault of the request, if any. A read has an empty write, and
+// a request for no Tenant has an empty namespace.
+func (i *injector) faultOf(srv server, ns, write string) fault {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	op, ok := i.operations[ns]
-	if !ok {
-		return i.outage(srv)
+	var ongoing fault
+	if o := i.down[srv]; time.Now().Before(o.until) && (write != "" || o.fault != faultReadOnly) {
+		ongoing = o.fault
 	}
-	p := point{server: srv, write: what, n: 1}
+	op, ok := i.operations[ns]
+	if !ok || write == "" {
+		return ongoing
+	}
+	p := point{server: srv, write: write, n: 1}
 	for _, o := range op.writes {
-		if o.server == srv && o.write == what {
+		if o.server == srv && o.write == write {
 			p.n++
 		}
 	}
 	op.writes, op.last = append(op.writes, p), time.Now()
 	if op.injected || op.injection.point != p {
-		return i.outage(srv)
+		return ongoing
 	}
 	op.injected = true
 	if f := op.injection.fault; slices.Contains(outages, f) {
@@ -149,19 +152,22 @@ func (i *injector) write(srv server, ns, what string) fault {
 	return op.injection.fault
 }
 
-// read returns the fault of a request that writes nothing, if any.
-func (i *injector) read(srv server) fault {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if f := i.outage(srv); f != faultReadOnly {
-		return f
+// interrupt injects a fault that is the same for all protocols. The caller closes the connection
+// afterwards. deliver sends the request to the server and discards the response.
+func (i *injector) interrupt(f fault, deliver func()) {
+	switch f {
+	case faultKillBefore:
+		i.kill()
+	case faultKillAfter:
+		deliver()
+		i.kill()
+	case faultLost:
+		deliver()
+	case faultLate:
+		time.Sleep(lateness)
+		deliver()
+	case faultSlow:
+		deliver()
+		time.Sleep(lateness)
 	}
-	return ""
-}
-
-func (i *injector) outage(srv server) fault {
-	if o := i.down[srv]; time.Now().Before(o.until) {
-		return o.fault
-	}
-	return ""
 }

@@ -1,7 +1,7 @@
 // Command faults proves on a local control plane that Tenants survive interruptions.
 //
 // It records the writes that the provider makes to PostgreSQL, OpenBao and the API server while a
-// Tenant is created, updated, rotated and deleted. Then it repeats this life with a fault at each
+// Tenant is created, updated, rotated and deleted. Then it repeats this lifecycle with a fault at each
 // write: the provider is killed before and after the write, or the server fails. After each fault
 // the Tenant must recover: everything exists exactly once and matches the spec, or nothing is left
 // after a deletion. Conditions must be true all the time, and no status may contain a password.
@@ -16,6 +16,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -33,7 +34,7 @@ type cli struct {
 func main() {
 	ctrl.SetLogger(logr.Discard())
 	c := cli{}
-	k := kong.Parse(&c, kong.Name("faults"), kong.Description("Inject faults into the life of Tenants on a local control plane."))
+	k := kong.Parse(&c, kong.Name("faults"), kong.Description("Inject faults into the lifecycle of Tenants on a local control plane."))
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	k.FatalIfErrorf(c.run(ctx, os.Stdout))
@@ -55,20 +56,23 @@ func (c *cli) run(ctx context.Context, out io.Writer) error {
 func (c *cli) inject(ctx context.Context, dir string, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w, err := startWorld(ctx, dir, c.Timeout)
+	env, err := startEnvironment(ctx, dir, c.Timeout)
 	if err != nil {
 		return err
 	}
-	defer w.stop()
-	r := &runner{world: w}
+	defer env.p.Stop()
+	if err := env.proxyServers(ctx); err != nil {
+		return err
+	}
+	r := &runner{environment: env, injected: map[cell]int{}}
 	if err := r.run(ctx, c.Sample, c.Workers); err != nil {
 		return err
 	}
 	if err := r.print(out); err != nil {
 		return err
 	}
-	if r.failed() {
-		return errors.New("some Tenants did not survive a fault, or some faults could not be injected")
+	if len(r.failures) > 0 {
+		return errors.New(strings.Join(r.failures, "\n"))
 	}
 	return nil
 }

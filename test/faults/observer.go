@@ -9,6 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/fieldpath"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,7 +29,7 @@ var observedKinds = []schema.GroupVersionKind{
 
 // An observer checks every status of the objects in a namespace.
 type observer struct {
-	*world
+	*environment
 
 	mu         sync.Mutex
 	violations []string
@@ -34,16 +37,16 @@ type observer struct {
 }
 
 // observe checks a namespace until the context ends.
-func (w *world) observe(ctx context.Context, ns string) *observer {
-	o := &observer{world: w, statuses: map[string]bool{}}
+func (env *environment) observe(ctx context.Context, ns string) *observer {
+	o := &observer{environment: env, statuses: map[string]bool{}}
 	for _, gvk := range observedKinds {
 		go func() {
 			l := &unstructured.UnstructuredList{}
 			l.SetGroupVersionKind(gvk)
 			// The API server ends watches from time to time. A new one starts with all existing
 			// objects.
-			for ; ctx.Err() == nil; time.Sleep(pollInterval) {
-				events, err := w.watch.Watch(ctx, l, client.InNamespace(ns))
+			for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
+				events, err := env.watch.Watch(ctx, l, client.InNamespace(ns))
 				if err != nil {
 					continue
 				}
@@ -88,12 +91,10 @@ func (o *observer) check(ctx context.Context, u *unstructured.Unstructured) {
 		o.statuses[string(status)] = true
 		o.mu.Unlock()
 	}
-	conditions, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	for _, c := range conditions {
-		m, _ := c.(map[string]any)
+	for _, c := range conditionsOf(u) {
 		// SecretProjected repeats the reasons of External Secrets.
-		if m["status"] != "True" && m["type"] != terdutv1alpha1.TypeSecretProjected && !documented(fmt.Sprint(m["reason"])) {
-			o.violate("%s has %v=%v with an undocumented reason %v: %v", u.GetKind(), m["type"], m["status"], m["reason"], m["message"])
+		if c.Status != metav1.ConditionTrue && c.Type != terdutv1alpha1.TypeSecretProjected && !documented(c.Reason) {
+			o.violate("%s has %s=%s with an undocumented reason %s: %s", u.GetKind(), c.Type, c.Status, c.Reason, c.Message)
 		}
 	}
 	if u.GetKind() == terdutv1alpha1.TenantGroupVersionKind.Kind {
@@ -121,34 +122,19 @@ func (o *observer) checkReady(ctx context.Context, u *unstructured.Unstructured)
 		if err := o.p.Client.Get(ctx, client.ObjectKeyFromObject(u), now); err != nil || now.GetResourceVersion() != u.GetResourceVersion() {
 			return
 		}
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
-			return
-		}
+		time.Sleep(200 * time.Millisecond)
 	}
 	o.violate("the Tenant is Ready, but its Secret does not work: %v", why)
 }
 
-// isTrue reports whether an object has a condition that is True.
-func isTrue(u *unstructured.Unstructured, kind string) bool {
-	list, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	return slices.ContainsFunc(list, func(c any) bool {
-		m, _ := c.(map[string]any)
-		return m["type"] == kind && m["status"] == "True"
-	})
+func isTrue(u *unstructured.Unstructured, condition string) bool {
+	return meta.IsStatusConditionTrue(conditionsOf(u), condition)
 }
 
-// conditionsOf returns the conditions of an object in one line.
-func conditionsOf(u *unstructured.Unstructured) string {
-	list, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	var out []string
-	for _, c := range list {
-		if m, ok := c.(map[string]any); ok {
-			out = append(out, fmt.Sprintf("%v=%v %v %v", m["type"], m["status"], m["reason"], m["message"]))
-		}
-	}
-	return strings.Join(out, "; ")
+func conditionsOf(u *unstructured.Unstructured) []metav1.Condition {
+	var conditions []metav1.Condition
+	_ = fieldpath.Pave(u.Object).GetValueInto("status.conditions", &conditions) // A new object has none.
+	return conditions
 }
 
 // documented reports whether the catalogue has a reason.

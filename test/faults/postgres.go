@@ -3,17 +3,14 @@ package main
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"io"
 	"net"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
-	"time"
 
+	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
@@ -22,289 +19,181 @@ import (
 type pgProxy struct {
 	injector *injector
 	target   string
-	listener net.Listener
-
-	mu    sync.Mutex
-	conns map[*pgConn]struct{}
+	// clients has the open connections of the provider as its keys.
+	clients sync.Map
 }
 
-func startPGProxy(i *injector, target string) (*pgProxy, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return nil, fmt.Errorf("cannot listen: %w", err)
-	}
-	p := &pgProxy{injector: i, target: target, listener: l, conns: map[*pgConn]struct{}{}}
-	go func() {
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return // close was called.
-			}
-			go p.serve(c)
+// accept serves connections until the listener is closed.
+func (p *pgProxy) accept(l net.Listener) {
+	for {
+		c, err := l.Accept()
+		if err != nil {
+			return
 		}
-	}()
-	return p, nil
-}
-
-func (p *pgProxy) port() int { return p.listener.Addr().(*net.TCPAddr).Port }
-
-func (p *pgProxy) close() {
-	_ = p.listener.Close()
-	p.cut()
-}
-
-// cut closes all connections.
-func (p *pgProxy) cut() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for c := range p.conns {
-		c.close()
+		go p.serve(c)
 	}
 }
 
+// A pgConn is a session. The provider waits for each response, so one goroutine forwards both
+// directions. Its methods that return a bool report whether the session continues.
 type pgConn struct {
-	proxy          *pgProxy
+	*pgProxy
+
 	client, server net.Conn
 	database       string
 	// statements has the prepared statements by name.
 	statements map[string]string
-	// tx is the transaction status of the last ReadyForQuery message.
-	tx atomic.Int32
+	// txStatus is the transaction status of the last ReadyForQuery message.
+	txStatus byte
 	// wrote reports whether the current transaction has written, and ns is the namespace of the
 	// last write.
 	wrote bool
 	ns    string
-	// answered, if set, is closed at the next ReadyForQuery. The client receives nothing then.
-	answered atomic.Pointer[chan struct{}]
-	// done is closed when the server closes the connection.
-	done chan struct{}
 }
 
-func (c *pgConn) close() {
-	_ = c.client.Close()
-	if c.server != nil {
-		_ = c.server.Close()
-	}
-}
+// Sizes of message headers. All but the first message of a session have a type before their length.
+const startupHeader, typedHeader = 4, 5
 
-type message struct {
-	kind byte
-	body []byte
-}
-
-func readMessage(r io.Reader) (message, error) {
-	head := make([]byte, 5)
+// readMessage returns a message with its header.
+func readMessage(r io.Reader, header int) ([]byte, error) {
+	head := make([]byte, header)
 	if _, err := io.ReadFull(r, head); err != nil {
-		return message{}, err
+		return nil, err
 	}
-	m := message{kind: head[0], body: make([]byte, binary.BigEndian.Uint32(head[1:])-4)}
-	_, err := io.ReadFull(r, m.body)
-	return m, err
+	body := make([]byte, binary.BigEndian.Uint32(head[header-4:])-4)
+	_, err := io.ReadFull(r, body)
+	return slices.Concat(head, body), err
 }
 
-func (m message) encode() []byte {
-	b := binary.BigEndian.AppendUint32([]byte{m.kind}, uint32(len(m.body)+4))
-	return append(b, m.body...)
-}
-
-func (p *pgProxy) serve(conn net.Conn) {
-	c := &pgConn{proxy: p, client: conn, statements: map[string]string{}, done: make(chan struct{})}
-	defer func() { c.close() }()
-	p.mu.Lock()
-	p.conns[c] = struct{}{}
-	p.mu.Unlock()
-	defer func() {
-		p.mu.Lock()
-		delete(p.conns, c)
-		p.mu.Unlock()
-	}()
-
-	first, err := c.startup()
-	if err != nil {
-		return
-	}
+func (p *pgProxy) serve(client net.Conn) {
+	defer client.Close()
+	p.clients.Store(client, nil)
+	defer p.clients.Delete(client)
 	server, err := net.Dial("tcp", p.target) //nolint:noctx // The loopback interface answers at once.
 	if err != nil {
 		return
 	}
-	p.mu.Lock()
-	c.server = server
-	p.mu.Unlock()
-	if _, err := c.server.Write(first); err != nil {
-		return
+	defer server.Close()
+	c := &pgConn{pgProxy: p, client: client, server: server, statements: map[string]string{}}
+	for open := c.serveStartup(); open; {
+		open = c.serveRequest()
 	}
-	go func() {
-		defer close(c.done)
-		defer c.close()
-		c.answers()
-	}()
-	c.requests()
-	c.close()
-	<-c.done
 }
 
-// startup reads the startup message. It returns an error if the connection must be closed.
-func (c *pgConn) startup() ([]byte, error) {
-	head := make([]byte, 4)
-	if _, err := io.ReadFull(c.client, head); err != nil {
-		return nil, err
+// serveStartup forwards the first message or refuses the session.
+func (c *pgConn) serveStartup() bool {
+	m, err := readMessage(c.client, startupHeader)
+	if err != nil {
+		return false
 	}
-	body := make([]byte, binary.BigEndian.Uint32(head)-4)
-	if _, err := io.ReadFull(c.client, body); err != nil {
-		return nil, err
-	}
-	s := pgproto3.StartupMessage{}
-	if s.Decode(body) == nil { // Otherwise it is a cancel request.
+	if s := (pgproto3.StartupMessage{}); s.Decode(m[startupHeader:]) == nil { // Otherwise it is a cancel request.
 		c.database = s.Parameters["database"]
-		switch c.proxy.injector.read(serverPG) {
-		case faultDown, faultRefused:
-			return nil, errors.New("down")
+		switch c.injector.faultOf(serverPG, "", "") {
+		case faultDown:
+			return false
 		case faultFull:
-			c.refuse("FATAL", "53300", "sorry, too many clients already")
-			return nil, errors.New("full")
+			return c.fatal(pgerrcode.TooManyConnections, "sorry, too many clients already")
 		case faultStarting:
-			c.refuse("FATAL", "57P03", "the database system is starting up")
-			return nil, errors.New("starting")
+			return c.fatal(pgerrcode.CannotConnectNow, "the database system is starting up")
 		}
 	}
-	return slices.Concat(head, body), nil
+	return c.forward(c.client, m)
 }
 
-// refuse sends an error message to the client.
-func (c *pgConn) refuse(severity, code, text string) {
-	b, err := (&pgproto3.ErrorResponse{Severity: severity, SeverityUnlocalized: severity, Code: code, Message: text}).Encode(nil)
-	if err == nil {
-		_, _ = c.client.Write(b) // The client may have disconnected.
-	}
-}
-
-// answers forwards the messages of the server.
-func (c *pgConn) answers() {
-	for {
-		m, err := readMessage(c.server)
+// serveRequest forwards one request or injects a fault. A request is a single message, or the messages
+// of an extended query up to its Sync.
+func (c *pgConn) serveRequest() bool {
+	const extendedQuery = "PBDECH" // Parse, Bind, Describe, Execute, Close, Flush
+	var request [][]byte
+	for more := true; more; {
+		m, err := readMessage(c.client, typedHeader)
 		if err != nil {
-			return
-		}
-		if m.kind == 'Z' {
-			c.tx.Store(int32(m.body[0]))
-		}
-		if a := c.answered.Load(); a != nil {
-			if m.kind == 'Z' {
-				close(*a)
-				return
-			}
-			continue
-		}
-		if _, err := c.client.Write(m.encode()); err != nil {
-			return
-		}
-	}
-}
-
-// requests forwards the messages of the client. A simple query, or an extended query up to its
-// Sync, is one request.
-func (c *pgConn) requests() {
-	var request []message
-	for {
-		m, err := readMessage(c.client)
-		if err != nil {
-			return
-		}
-		request = append(request, m)
-		if strings.IndexByte("PBDECH", m.kind) >= 0 {
-			continue
-		}
-		if !c.serveRequest(request) {
-			return
-		}
-		request = nil
-	}
-}
-
-// serveRequest forwards one request or injects a fault. It returns false if the connection must be
-// closed.
-func (c *pgConn) serveRequest(request []message) bool {
-	ns, write := c.classify(request)
-	f := c.proxy.injector.read(serverPG)
-	if write != "" {
-		f = c.proxy.injector.write(serverPG, ns, write)
-	}
-	switch f {
-	case faultKillBefore:
-		c.proxy.injector.kill()
-		return false
-	case faultDown:
-		c.proxy.cut()
-		return false
-	case faultRefused:
-		return false
-	case faultFull:
-		// Only new connections fail. Closing this one makes the provider open a new one.
-		return write == "" && c.forward(request)
-	case faultStarting:
-		c.refuse("FATAL", "57P01", "terminating connection due to administrator command")
-		return false
-	case faultReadOnly:
-		c.refuse("ERROR", "25006", "cannot execute a write in a read-only transaction")
-		status := byte('I')
-		if c.tx.Load() != 'I' {
-			status = 'E'
-		}
-		_, err := c.client.Write(message{kind: 'Z', body: []byte{status}}.encode())
-		return err == nil
-	case faultKillAfter, faultLost, faultSlow, faultLate:
-		if f == faultLate {
-			time.Sleep(lateness)
-		}
-		answered := make(chan struct{})
-		c.answered.Store(&answered)
-		if !c.forward(request) {
 			return false
 		}
-		select {
-		case <-answered:
-		case <-c.done:
-		}
-		switch f {
-		case faultKillAfter:
-			c.proxy.injector.kill()
-		case faultSlow:
-			time.Sleep(lateness)
-		}
-		return false
+		request, more = append(request, m), strings.IndexByte(extendedQuery, m[0]) >= 0
 	}
-	return c.forward(request)
+	ns, write := c.classify(request)
+	switch f := c.injector.faultOf(serverPG, ns, write); f {
+	case "":
+		return c.forward(c.client, request...)
+	case faultFull:
+		// Only new connections fail. Closing this one makes the provider open a new one.
+		return write == "" && c.forward(c.client, request...)
+	case faultStarting:
+		return c.fatal(pgerrcode.AdminShutdown, "terminating connection due to administrator command")
+	case faultReadOnly:
+		if c.txStatus == 'T' {
+			c.txStatus = 'E' // The transaction has failed.
+		}
+		c.send(&pgproto3.ErrorResponse{Severity: "ERROR", Code: pgerrcode.ReadOnlySQLTransaction, Message: "cannot write in a read-only transaction"})
+		c.send(&pgproto3.ReadyForQuery{TxStatus: c.txStatus})
+		return true
+	case faultDown:
+		for client := range c.clients.Range {
+			_ = client.(net.Conn).Close()
+		}
+	default:
+		c.injector.interrupt(f, func() { c.forward(io.Discard, request...) })
+	}
+	return false
 }
 
-func (c *pgConn) forward(request []message) bool {
-	var b []byte
-	for _, m := range request {
-		b = append(b, m.encode()...)
+// forward sends a request to the server, and copies the response until the server waits for the client.
+func (c *pgConn) forward(response io.Writer, request ...[]byte) bool {
+	if _, err := c.server.Write(slices.Concat(request...)); err != nil {
+		return false
 	}
-	_, err := c.server.Write(b)
-	return err == nil
+	for {
+		m, err := readMessage(c.server, typedHeader)
+		if err != nil {
+			return false
+		}
+		_, _ = response.Write(m) // The next read notices a client that has disconnected.
+		switch m[0] {
+		case 'Z': // ReadyForQuery
+			c.txStatus = m[typedHeader]
+			return true
+		case 'R': // Authentication
+			if step := binary.BigEndian.Uint32(m[typedHeader:]); step != pgproto3.AuthTypeOk && step != pgproto3.AuthTypeSASLFinal {
+				return true
+			}
+		}
+	}
+}
+
+// fatal ends the session with an error.
+func (c *pgConn) fatal(code, message string) bool {
+	c.send(&pgproto3.ErrorResponse{Severity: "FATAL", SeverityUnlocalized: "FATAL", Code: code, Message: message})
+	return false
+}
+
+func (c *pgConn) send(m pgproto3.BackendMessage) {
+	if b, err := m.Encode(nil); err == nil {
+		_, _ = c.client.Write(b) // The client may have disconnected.
+	}
 }
 
 var (
 	// tenantDatabase matches the database and the role of a Tenant. The group is the namespace.
 	tenantDatabase = regexp.MustCompile(`(fault\d+)_` + tenantName)
 	// writing matches statements that write, up to the object's name.
-	writing = regexp.MustCompile(`^\s*(?i)((?:CREATE|ALTER|DROP|COMMENT ON) (?:ROLE|DATABASE|EXTENSION|SCHEMA|TABLE)|GRANT|REVOKE|INSERT INTO|DELETE FROM|UPDATE)\b`)
+	writing = regexp.MustCompile(`^\s*(?i)((?:CREATE|ALTER|DROP|COMMENT ON) (?:ROLE|DATABASE|EXTENSION|SCHEMA|TABLE)|` +
+		`GRANT|REVOKE|INSERT INTO|DELETE FROM|UPDATE)\b`)
 )
 
 // classify returns what a request writes, and the namespace. It returns nothing for other requests.
-func (c *pgConn) classify(request []message) (ns, write string) {
+func (c *pgConn) classify(request [][]byte) (ns, write string) {
 	sql, params := "", []byte(nil)
 	for _, m := range request {
-		switch m.kind {
+		switch body := m[typedHeader:]; m[0] {
 		case 'Q':
-			sql = string(bytes.TrimRight(m.body, "\x00"))
+			sql = string(bytes.TrimRight(body, "\x00"))
 		case 'P':
-			if p := (pgproto3.Parse{}); p.Decode(m.body) == nil {
+			if p := (pgproto3.Parse{}); p.Decode(body) == nil {
 				c.statements[p.Name] = p.Query
 			}
 		case 'B':
-			if b := (pgproto3.Bind{}); b.Decode(m.body) == nil {
+			if b := (pgproto3.Bind{}); b.Decode(body) == nil {
 				sql, params = c.statements[b.PreparedStatement], bytes.Join(b.Parameters, []byte{0})
 			}
 		}
@@ -321,11 +210,8 @@ func (c *pgConn) classify(request []message) (ns, write string) {
 	if m == nil {
 		return "", ""
 	}
-	for _, text := range []string{sql, string(params), c.database} {
-		if n := tenantDatabase.FindStringSubmatch(text); n != nil {
-			ns = n[1]
-			break
-		}
+	if n := tenantDatabase.FindStringSubmatch(sql + " " + string(params) + " " + c.database); n != nil {
+		ns = n[1]
 	}
 	c.wrote, c.ns = true, ns
 	return ns, strings.ToUpper(m[1])

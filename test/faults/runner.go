@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// recordedLives is the number of lives without faults. Faults are injected at the writes that
+	// recordedLifecycles is the number of lifecycles without faults. Faults are injected at the writes that
 	// all of them made.
-	recordedLives = 3
+	recordedLifecycles = 3
 	// attempts to inject a fault. Retries can change the number of writes, so that the point is not
 	// reached.
 	attempts = 3
@@ -45,19 +45,28 @@ type result struct {
 	violations []string
 }
 
+// A cell is a position in the table of results.
+type cell struct {
+	server server
+	fault  fault
+	op     operation
+}
+
 // A runner runs trials.
 type runner struct {
-	*world
+	*environment
 
-	mu      sync.Mutex
-	queue   []trial
-	results []result
-	tenants int
+	mu    sync.Mutex
+	queue []trial
+	// injected counts the faults for the table, and failures describes each trial that failed.
+	injected map[cell]int
+	failures []string
+	tenants  int
 }
 
 // run injects n faults, or all if n is 0. A quarter of a sample, rounded up, are kills.
 func (r *runner) run(ctx context.Context, n, workers int) error {
-	progressf("Recording the writes of %d Tenants without faults.", recordedLives)
+	progressf("Recording the writes of %d Tenants without faults.", recordedLifecycles)
 	points, err := r.record(ctx)
 	if err != nil {
 		return err
@@ -73,26 +82,21 @@ func (r *runner) run(ctx context.Context, n, workers int) error {
 	r.work(ctx, workers)
 	// Late writes can arrive after a deletion.
 	for i := range r.tenants {
-		ns := namespaceOf(i)
-		err := r.empty(ctx, ns)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if err != nil {
-			r.note(result{violations: []string{fmt.Sprintf("namespace %s at the end: %v", ns, err)}})
+		if err := r.empty(ctx, namespaceOf(i)); err != nil {
+			r.failures = append(r.failures, fmt.Sprintf("namespace %s at the end: %v", namespaceOf(i), err))
 		}
 	}
-	return nil
+	return ctx.Err()
 }
 
-// record returns the writes that every one of some lives without faults makes.
+// record returns the writes that all of several lifecycles without faults make.
 func (r *runner) record(ctx context.Context) (map[operation][]point, error) {
-	lives := make([]map[operation][]point, recordedLives)
+	lifecycles := make([]map[operation][]point, recordedLifecycles)
 	g, ctx := errgroup.WithContext(ctx)
-	for i := range lives {
-		lives[i] = map[operation][]point{}
+	for i := range lifecycles {
+		lifecycles[i] = map[operation][]point{}
 		g.Go(func() error {
-			l, err := r.newLife(ctx)
+			l, err := r.newLifecycle(ctx)
 			if err != nil {
 				return err
 			}
@@ -100,7 +104,7 @@ func (r *runner) record(ctx context.Context) (map[operation][]point, error) {
 				if v := l.run(ctx, trial{op: op}).violations; len(v) > 0 {
 					return fmt.Errorf("%s fails without a fault: %s", op, strings.Join(v, "; "))
 				}
-				lives[i][op] = r.injector.state(l.ns).writes
+				lifecycles[i][op] = r.injector.state(l.ns).writes
 			}
 			return nil
 		})
@@ -108,10 +112,10 @@ func (r *runner) record(ctx context.Context) (map[operation][]point, error) {
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	common := lives[0]
+	common := lifecycles[0]
 	for op := range common {
 		common[op] = slices.DeleteFunc(common[op], func(p point) bool {
-			return slices.ContainsFunc(lives[1:], func(l map[operation][]point) bool { return !slices.Contains(l[op], p) })
+			return slices.ContainsFunc(lifecycles[1:], func(l map[operation][]point) bool { return !slices.Contains(l[op], p) })
 		})
 	}
 	return common, nil
@@ -119,9 +123,9 @@ func (r *runner) record(ctx context.Context) (map[operation][]point, error) {
 
 func namespaceOf(tenant int) string { return fmt.Sprintf("fault%d", tenant) }
 
-// newLife returns the life of a Tenant that does not exist yet, in a new namespace. The context
+// newLifecycle returns the lifecycle of a Tenant that does not exist yet, in a new namespace. The context
 // ends its observer.
-func (r *runner) newLife(ctx context.Context) (*life, error) {
+func (r *runner) newLifecycle(ctx context.Context) (*lifecycle, error) {
 	r.mu.Lock()
 	ns := namespaceOf(r.tenants)
 	r.tenants++
@@ -129,7 +133,7 @@ func (r *runner) newLife(ctx context.Context) (*life, error) {
 	if err := r.p.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}); err != nil {
 		return nil, fmt.Errorf("cannot create namespace %q: %w", ns, err)
 	}
-	return &life{world: r.world, ns: ns, observer: r.observe(ctx, ns)}, nil
+	return &lifecycle{environment: r.environment, ns: ns, observer: r.observe(ctx, ns)}, nil
 }
 
 // trials returns a trial for each fault at each point, in the order of the operations.
@@ -162,12 +166,8 @@ func (r *runner) work(ctx context.Context, workers int) {
 	var wg sync.WaitGroup
 	for range workers {
 		wg.Go(func() {
-			for ctx.Err() == nil {
-				next := r.next()
-				if len(next) == 0 {
-					return
-				}
-				r.live(ctx, next)
+			for next := r.next(); len(next) > 0 && ctx.Err() == nil; next = r.next() {
+				r.runLifecycle(ctx, next)
 			}
 		})
 	}
@@ -189,13 +189,13 @@ func (r *runner) next() map[operation]trial {
 	return out
 }
 
-// live runs trials with one new Tenant. After a violation it only deletes the Tenant.
-func (r *runner) live(ctx context.Context, next map[operation]trial) {
+// runLifecycle runs trials with one new Tenant. After a violation it only deletes the Tenant.
+func (r *runner) runLifecycle(ctx context.Context, next map[operation]trial) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l, err := r.newLife(ctx)
+	l, err := r.newLifecycle(ctx)
 	if err != nil {
-		r.note(result{violations: []string{err.Error()}})
+		r.addResult(result{violations: []string{err.Error()}})
 		return
 	}
 	failed := false
@@ -209,34 +209,33 @@ func (r *runner) live(ctx context.Context, next map[operation]trial) {
 		if ctx.Err() != nil {
 			return
 		}
-		r.note(res)
+		r.addResult(res)
 		failed = failed || len(res.violations) > 0
 	}
 }
 
-// note keeps a result. It queues the trial again if its fault was not injected.
-func (r *runner) note(res result) {
+// addResult keeps a result. It queues the trial again if its fault was not injected.
+func (r *runner) addResult(res result) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if res.fault != "" && !res.injected && len(res.violations) == 0 && res.attempts+1 < attempts {
+	switch {
+	case res.injected:
+		r.injected[cell{res.server, res.fault, res.op}]++
+		progressf("  %s; %d faults to go", res.trial, len(r.queue))
+	case res.fault == "" || len(res.violations) > 0:
+	case res.attempts+1 < attempts:
 		res.attempts++
 		r.queue = append(r.queue, res.trial)
-		return
+	default:
+		res.violations = []string{"the fault was not injected"}
 	}
 	for _, v := range res.violations {
-		progressf("  VIOLATION: %s: %s", res.trial, v)
-	}
-	r.results = append(r.results, res)
-	if len(r.results)%10 == 0 {
-		progressf("  %d faults to go", len(r.queue))
+		progressf("  FAILED: %s: %s", res.trial, v)
+		r.failures = append(r.failures, fmt.Sprintf("%s: %s", res.trial, v))
 	}
 }
 
-func (r *runner) failed() bool {
-	return slices.ContainsFunc(r.results, func(res result) bool { return len(res.violations) > 0 || res.fault != "" && !res.injected })
-}
-
-// print prints how often each fault was injected during each operation, and what failed.
+// print prints how often each fault was injected during each operation.
 func (r *runner) print(out io.Writer) error {
 	tw := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprint(tw, "server\tfault")
@@ -247,27 +246,10 @@ func (r *runner) print(out io.Writer) error {
 		for _, f := range slices.Concat(kills, faults[s]) {
 			_, _ = fmt.Fprintf(tw, "\n%s\t%s", s, f)
 			for _, op := range operations {
-				n := 0
-				for _, res := range r.results {
-					if res.injected && res.op == op && res.server == s && res.fault == f {
-						n++
-					}
-				}
-				_, _ = fmt.Fprintf(tw, "\t%d", n)
+				_, _ = fmt.Fprintf(tw, "\t%d", r.injected[cell{s, f, op}])
 			}
 		}
 	}
 	_, _ = fmt.Fprintln(tw)
-	if err := tw.Flush(); err != nil {
-		return fmt.Errorf("cannot print the table: %w", err)
-	}
-	for _, res := range r.results {
-		if res.fault != "" && !res.injected {
-			_, _ = fmt.Fprintf(out, "NOT INJECTED: %s\n", res.trial)
-		}
-		for _, v := range res.violations {
-			_, _ = fmt.Fprintf(out, "VIOLATION: %s: %s\n", res.trial, v)
-		}
-	}
-	return nil
+	return tw.Flush()
 }

@@ -26,16 +26,15 @@ const (
 var operations = []operation{opCreate, opUpdate, opRotate, opDelete}
 
 const (
-	pollInterval = 50 * time.Millisecond
 	// settleTime is how long nothing is written before an operation counts as finished.
 	settleTime = 400 * time.Millisecond
 	// tenantName is the name of the only Tenant of each namespace.
 	tenantName = "t"
 )
 
-// A life is the life of one Tenant, with its expected state.
-type life struct {
-	*world
+// A lifecycle takes one Tenant through the operations, and has its expected state.
+type lifecycle struct {
+	*environment
 
 	ns       string
 	observer *observer
@@ -49,7 +48,7 @@ type life struct {
 }
 
 // run performs one operation and checks its outcome.
-func (l *life) run(ctx context.Context, t trial) result {
+func (l *lifecycle) run(ctx context.Context, t trial) result {
 	l.injector.begin(l.ns, t.injection)
 	err := l.begin(ctx, t.op)
 	if err == nil {
@@ -70,7 +69,7 @@ func (l *life) run(ctx context.Context, t trial) result {
 	return res
 }
 
-func (l *life) tenant() *unstructured.Unstructured {
+func (l *lifecycle) tenant() *unstructured.Unstructured {
 	u := &unstructured.Unstructured{Object: map[string]any{}}
 	u.SetGroupVersionKind(terdutv1alpha1.TenantGroupVersionKind)
 	u.SetNamespace(l.ns)
@@ -79,11 +78,8 @@ func (l *life) tenant() *unstructured.Unstructured {
 }
 
 // begin starts an operation.
-func (l *life) begin(ctx context.Context, op operation) error {
+func (l *lifecycle) begin(ctx context.Context, op operation) error {
 	u := l.tenant()
-	patch := func(patch string) error {
-		return l.p.Client.Patch(ctx, u, client.RawPatch("application/merge-patch+json", []byte(patch)))
-	}
 	var err error
 	switch op {
 	case opCreate:
@@ -93,11 +89,11 @@ func (l *life) begin(ctx context.Context, op operation) error {
 		l.uid = string(u.GetUID())
 	case opUpdate:
 		l.connectionLimit, l.extensions = 7, []string{"hstore", "pgcrypto"}
-		err = patch(`{"spec":{"connectionLimit":7,"extensions":[{"name":"pgcrypto"},{"name":"hstore"}]}}`)
+		err = l.patchSpec(ctx, u, `{"connectionLimit":7,"extensions":[{"name":"pgcrypto"},{"name":"hstore"}]}`)
 	case opRotate:
 		l.rotations++
 		// With an overlap, the next rotation would wait.
-		err = patch(fmt.Sprintf(`{"spec":{"rotation":{"trigger":"%d","overlap":"0s"}}}`, l.rotations))
+		err = l.patchSpec(ctx, u, fmt.Sprintf(`{"rotation":{"trigger":"%d","overlap":"0s"}}`, l.rotations))
 	case opDelete:
 		err = l.p.Client.Delete(ctx, u)
 	}
@@ -108,7 +104,7 @@ func (l *life) begin(ctx context.Context, op operation) error {
 }
 
 // end waits until an operation is finished and checks the servers.
-func (l *life) end(ctx context.Context, op operation) error {
+func (l *lifecycle) end(ctx context.Context, op operation) error {
 	if op != opDelete {
 		if err := l.until(ctx, l.ready); err != nil {
 			return err
@@ -120,7 +116,7 @@ func (l *life) end(ctx context.Context, op operation) error {
 		if err := l.p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); client.IgnoreNotFound(err) != nil {
 			return err
 		} else if err == nil {
-			return errors.New("the Tenant still exists: " + conditionsOf(u))
+			return fmt.Errorf("the Tenant still exists: %v", conditionsOf(u))
 		}
 		composed, err := l.composed(ctx, l.ns)
 		if err != nil {
@@ -133,31 +129,8 @@ func (l *life) end(ctx context.Context, op operation) error {
 	return l.empty(ctx, l.ns)
 }
 
-// until polls a check until it succeeds or the Tenant's time is over.
-func (l *life) until(ctx context.Context, check func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, l.waitTimeout)
-	defer cancel()
-	t := time.NewTicker(pollInterval)
-	defer t.Stop()
-	var last error
-	for {
-		err := check(ctx)
-		if err == nil {
-			return nil
-		}
-		if ctx.Err() == nil || last == nil {
-			last = err
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("not recovered after %s: %w", l.waitTimeout, last)
-		case <-t.C:
-		}
-	}
-}
-
 // ready returns an error unless the Tenant reports Ready for its current spec.
-func (l *life) ready(ctx context.Context) error {
+func (l *lifecycle) ready(ctx context.Context) error {
 	u := l.tenant()
 	if err := l.p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 		return err
@@ -165,26 +138,26 @@ func (l *life) ready(ctx context.Context) error {
 	phase, _, _ := unstructured.NestedString(u.Object, "status", "phase")
 	generation, _, _ := unstructured.NestedInt64(u.Object, "status", "observedGeneration")
 	if phase != string(terdutv1alpha1.PhaseReady) || generation != u.GetGeneration() || !isTrue(u, "Ready") || !isTrue(u, "Synced") {
-		return fmt.Errorf("phase %s, generation %d of %d: %s", phase, generation, u.GetGeneration(), conditionsOf(u))
+		return fmt.Errorf("phase %s, generation %d of %d: %v", phase, generation, u.GetGeneration(), conditionsOf(u))
 	}
 	return nil
 }
 
 // matchesSpec returns an error unless everything exists exactly once, matches the spec, and the
 // current password works.
-func (l *life) matchesSpec(ctx context.Context) error {
+func (l *lifecycle) matchesSpec(ctx context.Context) error {
 	got, err := l.external(ctx, l.ns)
 	if err != nil {
 		return err
 	}
 	version, database := strconv.Itoa(l.rotations+1), l.ns+"_"+tenantName
 	errs := []error{differs("servers", &external{
-		Databases: []string{database}, Roles: []string{database}, Records: []string{tenantName},
+		Databases: []string{database}, Roles: []string{database}, KVSecrets: []string{tenantName},
 		Rows: []string{
 			"database " + database + " created " + l.uid + " Delete ",
 			"role " + database + " created " + l.uid + " Delete " + version,
 		},
-		Version: version, Versions: version, RecordOwner: l.uid, ConnectionLimit: l.connectionLimit, Extensions: l.extensions,
+		Version: version, Versions: version, KVOwner: l.uid, ConnectionLimits: []string{strconv.Itoa(l.connectionLimit)}, Extensions: l.extensions,
 	}, got)}
 
 	composed, err := l.composed(ctx, l.ns)
@@ -203,7 +176,7 @@ func (l *life) matchesSpec(ctx context.Context) error {
 	}
 	errs = append(errs, l.login(ctx, database, database, stored))
 	if stored != string(data["password"]) {
-		errs = append(errs, errors.New("the Secret does not have the password of the OpenBao record"))
+		errs = append(errs, errors.New("the Secret does not have the password of the KV secret"))
 	}
 	if len(l.passwords) <= l.rotations {
 		l.passwords = append(l.passwords, stored)

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"context"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cluster/local"
+	"github.com/ryuvia/provider-terdut/cluster/local/process"
+	"github.com/ryuvia/provider-terdut/cluster/local/product"
+)
+
+// An environment is a control plane whose provider reaches its servers through proxies. Crossplane,
+// External Secrets and this command connect directly.
+type environment struct {
+	p           *product.Product
+	injector    *injector
+	api         *httpProxy
+	watch       client.WithWatch
+	waitTimeout time.Duration
+}
+
+func startEnvironment(ctx context.Context, dir string, waitTimeout time.Duration) (*environment, error) {
+	env := &environment{injector: newInjector(), waitTimeout: waitTimeout}
+	var err error
+	env.p, err = product.Start(ctx, product.Options{
+		// Each Tenant changes many times within seconds, which Crossplane would throttle.
+		Plane:          local.Options{Dir: dir, Keep: true, Progress: os.Stderr, CrossplaneArgs: []string{"--circuit-breaker-burst=100000"}},
+		ProviderArgs:   []string{"--debug", "--reconcile-timeout=" + reconcileTimeout.String()},
+		FunctionArgs:   []string{"--debug"},
+		ProviderConfig: env.proxyAPIServer,
+	})
+	return env, err
+}
+
+// proxyAPIServer changes the client configuration of the provider to use a proxy.
+func (env *environment) proxyAPIServer(cfg *rest.Config) (err error) {
+	if env.api == nil {
+		if env.api, err = newHTTPProxy(env.injector, serverAPI, cfg, apiWrite); err != nil {
+			return err
+		}
+		env.api.StartTLS()
+	}
+	cfg.Host, cfg.CAData = env.api.URL, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: env.api.Certificate().Raw})
+	return nil
+}
+
+// proxyServers changes the provider configs to use proxies, which run until the process ends.
+// Applications and External Secrets keep the addresses of the servers.
+func (env *environment) proxyServers(ctx context.Context) error {
+	env.injector.kill = func() {
+		_ = env.p.Runtime.Kill(product.Provider) // It fails only if the provider is not running.
+	}
+	pg, bao := env.p.Plane.Postgres, env.p.Plane.OpenBao
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		return fmt.Errorf("cannot listen: %w", err)
+	}
+	go (&pgProxy{injector: env.injector, target: net.JoinHostPort(pg.HostAddr, strconv.Itoa(pg.Port))}).accept(l)
+	kv, err := newHTTPProxy(env.injector, serverKV, &rest.Config{Host: bao.Address}, kvWrite)
+	if err != nil {
+		return err
+	}
+	kv.Start()
+	if env.watch, err = client.NewWithWatch(env.p.Plane.Config(), client.Options{Scheme: env.p.Client.Scheme()}); err != nil {
+		return fmt.Errorf("cannot create client: %w", err)
+	}
+	port := l.Addr().(*net.TCPAddr).Port
+	return errors.Join(
+		env.configure(ctx, &postgresqlv1alpha1.ClusterProviderConfig{}, fmt.Sprintf(`{"port":%d,"consumer":{"port":%d}}`, port, pg.Port)),
+		env.configure(ctx, &openbaov1alpha1.ClusterProviderConfig{}, fmt.Sprintf(`{"address":%q,"externalAddress":%q}`, kv.URL, bao.Address)),
+	)
+}
+
+// configure changes the spec of the default provider config, and waits until it is healthy.
+func (env *environment) configure(ctx context.Context, pc resource.ProviderConfig, spec string) error {
+	pc.SetName("default")
+	if err := env.patchSpec(ctx, pc, spec); err != nil {
+		return fmt.Errorf("cannot change provider config: %w", err)
+	}
+	return env.until(ctx, func(ctx context.Context) error {
+		err := env.p.Client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
+		if c := pc.GetCondition(postgresqlv1alpha1.TypeHealthy); c.Status != corev1.ConditionTrue || c.ObservedGeneration != pc.GetGeneration() {
+			return fmt.Errorf("a provider config is not healthy: %s %s", c.Reason, c.Message)
+		}
+		return err
+	})
+}
+
+func (env *environment) patchSpec(ctx context.Context, o client.Object, spec string) error {
+	return env.p.Client.Patch(ctx, o, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)))
+}
+
+// until polls a check until it succeeds. After the timeout it returns the last error.
+func (env *environment) until(ctx context.Context, check func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, env.waitTimeout)
+	defer cancel()
+	return process.Poll(ctx, check)
+}
