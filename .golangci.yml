@@ -3,16 +3,14 @@ version: "2"
 
 run:
   timeout: 15m
-  # Other programs use the same cores.
-  concurrency: 2
+  build-tags: [cluster]
 
 linters:
   default: all
   disable:
-    # Reviewers judge the length and nesting of functions.
+    # gocognit limits the complexity of functions.
     - cyclop
     - funlen
-    - gocognit
     - gocyclo
     - maintidx
     - nestif
@@ -21,7 +19,6 @@ linters:
     - embeddedstructfieldcheck # An empty line after embedded fields is optional.
     - funcorder # Functions are ordered for readers.
     - godoclint # A group of fields can share a comment.
-    - lll # Lines are at most about 140 characters, and tags and messages longer.
     - mnd # The context explains a number.
     - nlreturn # Empty lines separate steps, not returns.
     - nonamedreturns # Named results are documentation, and deferred functions can set them.
@@ -29,7 +26,7 @@ linters:
     - whitespace # An empty line after a long signature is allowed.
     - wsl # Replaced by wsl_v5.
     - wsl_v5 # Empty lines separate steps.
-    - paralleltest # Tests share servers and two cores.
+    - paralleltest # Tests share servers.
     - tparallel # Same as paralleltest.
     - testpackage # Some tests use unexported functions.
     # Linters whose rules do not apply here.
@@ -77,6 +74,10 @@ linters:
           list-mode: strict
           allow: [cmp$, fmt$, path$, slices$, strings$, k8s.io/api/core/v1$, github.com/ryuvia/provider-terdut/internal/contract$,
             github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1$]
+    gocognit:
+      min-complexity: 30
+    lll:
+      line-length: 160
     govet:
       enable-all: true
       disable:
@@ -114,8 +115,10 @@ linters:
     rules:
       - linters: [staticcheck]
         text: GetEventRecorderFor # crossplane-runtime needs this recorder.
+      - linters: [lll]
+        source: ^\s*// \+kubebuilder # A marker cannot be wrapped.
       - path: _test\.go
-        linters: [containedctx, dupl, errcheck, errorlint, forbidigo, goconst, gosec, modernize, revive, thelper, usestdlibvars, usetesting, wastedassign] # Tests are explicit.
+        linters: [containedctx, dupl, errcheck, errorlint, forbidigo, gocognit, goconst, gosec, modernize, revive, thelper, usestdlibvars, usetesting, wastedassign] # Tests are explicit.
       - path: cmd/|cluster/local/cmd|test/bench|cluster/images/cmd
         linters: [forbidigo] # Commands print.
       - path: internal/controller/(openbao|postgresql)/config\.go

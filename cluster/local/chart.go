@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/template"
 
+	sprig "github.com/go-task/slim-sprig/v3"
 	"sigs.k8s.io/yaml"
 )
 
@@ -26,36 +27,20 @@ var chartFiles = []string{
 }
 
 // renderChart renders chartFiles as `helm template` does with the default values, so that
-// Crossplane has the permissions of a real installation. It defines the few functions that these
-// files use, because Helm is a large dependency.
+// Crossplane has the permissions of a real installation. Helm itself is a large dependency, so this
+// uses its template library and adds the two functions that Helm adds.
 func renderChart(dir string) ([]byte, error) {
-	t := template.New("chart")
-	indent := func(n int, s string) string {
-		pad := strings.Repeat(" ", n)
-		return pad + strings.ReplaceAll(s, "\n", "\n"+pad)
-	}
+	t := template.New("chart").Funcs(sprig.TxtFuncMap())
 	t.Funcs(template.FuncMap{
-		"default": func(def, v any) any {
-			if v == nil || v == "" {
-				return def
-			}
-			return v
-		},
 		"include": func(name string, data any) (string, error) {
 			var b bytes.Buffer
 			err := t.ExecuteTemplate(&b, name, data)
 			return b.String(), err
 		},
-		"indent":  indent,
-		"nindent": func(n int, s string) string { return "\n" + indent(n, s) },
-		"quote":   func(v any) string { return fmt.Sprintf("%q", fmt.Sprint(v)) },
-		"replace": func(from, to, s string) string { return strings.ReplaceAll(s, from, to) },
 		"toYaml": func(v any) (string, error) {
 			b, err := yaml.Marshal(v)
 			return strings.TrimSuffix(string(b), "\n"), err
 		},
-		"trimSuffix": func(suffix, s string) string { return strings.TrimSuffix(s, suffix) },
-		"trunc":      func(n int, s string) string { return s[:min(n, len(s))] },
 	})
 	for _, f := range append([]string{"_helpers.tpl"}, chartFiles...) {
 		if _, err := t.ParseFiles(filepath.Join(dir, "templates", f)); err != nil {

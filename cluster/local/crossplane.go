@@ -147,7 +147,7 @@ func (p *Plane) RestartCrossplaneWith(ctx context.Context, args ...string) error
 
 // startCore starts Crossplane with an external package runtime.
 func (p *Plane) startCore(ctx context.Context) error {
-	return p.serve(ctx, toolchain.Crossplane, toolchain.Crossplane, p.crossplane.readyURL, p.crossplane.env,
+	return p.serve(ctx, toolchain.Crossplane, p.crossplane.readyURL, p.crossplane.env,
 		append([]string{
 			"core", "start", "--package-runtime=External",
 			fmt.Sprintf("--max-concurrent-reconciles=%d", min(reconcilesPerCore*runtime.GOMAXPROCS(0), 100)),

@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 
@@ -37,7 +38,7 @@ var externalSecretsCRDs = []string{
 
 // startExternalSecrets installs the CRDs of External Secrets and runs its controller.
 func (p *Plane) startExternalSecrets(ctx context.Context) error {
-	module, err := toolchain.HollowModuleDir(ctx, p.options.ExternalSecrets)
+	module, err := toolchain.ModuleDir(ctx, toolchain.ExternalSecretsModule)
 	if err != nil {
 		return err
 	}
@@ -59,12 +60,19 @@ func (p *Plane) startExternalSecrets(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	health, err := process.FreeAddress()
+	metrics, err := process.FreeAddress()
 	if err != nil {
 		return err
 	}
-	return p.serve(ctx, toolchain.ExternalSecrets, p.options.ExternalSecrets, "http://"+health+"/readyz", []string{"KUBECONFIG=" + kubeconfig},
-		"--health-probe-bind-address="+health)
+	args := []string{
+		"--metrics-addr=" + metrics, "--concurrent=4", "--enable-push-secret-reconciler=false",
+		"--enable-cluster-push-secret-reconciler=false", "--enable-cluster-external-secret-reconciler=false",
+	}
+	// Newer versions have a liveness endpoint, whose default port only one control plane could use.
+	if help, _ := exec.CommandContext(ctx, p.bin[toolchain.ExternalSecrets], "--help").Output(); bytes.Contains(help, []byte("--live-addr")) {
+		args = append(args, "--live-addr=127.0.0.1:0")
+	}
+	return p.serve(ctx, toolchain.ExternalSecrets, "http://"+metrics+"/metrics", []string{"KUBECONFIG=" + kubeconfig}, args...)
 }
 
 // createSecretStore creates the ClusterSecretStore "openbao", which reads the KV engine at

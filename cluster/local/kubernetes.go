@@ -58,7 +58,7 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 		return err
 	}
 	etcd, peer = "http://"+etcd, "http://"+peer
-	if err := p.serve(ctx, toolchain.Etcd, toolchain.Etcd, etcd+"/readyz", nil,
+	if err := p.serve(ctx, toolchain.Etcd, etcd+"/health", nil,
 		"--data-dir="+filepath.Join(p.Dir, "etcd"),
 		"--listen-client-urls="+etcd, "--advertise-client-urls="+etcd,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=default="+peer,
@@ -95,7 +95,7 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 		"--service-account-key-file=" + filepath.Join(dir, serviceAccountFile),
 	}
 	// Garbage collection takes a quarter of the API server's time with the default of GOGC.
-	if err := p.serve(ctx, toolchain.KubeAPIServer, toolchain.KubeAPIServer, p.config.Host+"/readyz", []string{"GOGC=400"},
+	if err := p.serve(ctx, toolchain.KubeAPIServer, p.config.Host+"/readyz", []string{"GOGC=400"},
 		append(args, p.options.APIServerArgs...)...); err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func (p *Plane) startControllerManager(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.serve(ctx, toolchain.KubeControllerManager, toolchain.KubeControllerManager, fmt.Sprintf("https://127.0.0.1:%d/healthz", port), nil,
+	return p.serve(ctx, toolchain.KubeControllerManager, fmt.Sprintf("https://127.0.0.1:%d/healthz", port), nil,
 		"--kubeconfig="+p.Kubeconfig,
 		"--bind-address=127.0.0.1", fmt.Sprintf("--secure-port=%d", port),
 		"--leader-elect=false",

@@ -3,8 +3,9 @@
 // PostgreSQL, and OpenBao or a stand-in. There is no kubelet, so no pod runs. An external package
 // runtime runs the packages.
 //
-// Crossplane runs with the token of its own ServiceAccount, the roles of its Helm chart and its
-// default flags. Several planes can run side by side.
+// Crossplane runs with the token of its own ServiceAccount and the roles of its Helm chart. The
+// concurrency of all programs is tuned for a small machine: test/cluster proves the product with the
+// defaults. Several control planes can run side by side.
 package local
 
 import (
@@ -14,7 +15,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -47,9 +47,6 @@ type Options struct {
 	Progress io.Writer
 	// Postgres has the options of the PostgreSQL server. Its default folder is postgres in Dir.
 	Postgres postgres.Options
-	// ExternalSecrets is the version of the External Secrets controller: toolchain.ExternalSecrets,
-	// which is the default, or toolchain.ExternalSecrets016.
-	ExternalSecrets string
 	// APIServerOnly starts only etcd and kube-apiserver, which takes seconds.
 	APIServerOnly bool
 	// APIServerArgs are additional flags of kube-apiserver.
@@ -90,13 +87,9 @@ func Start(ctx context.Context, o Options) (*Plane, error) {
 	if o.Progress == nil {
 		o.Progress = io.Discard
 	}
-	if o.ExternalSecrets == "" {
-		o.ExternalSecrets = toolchain.ExternalSecrets
-	}
-	tools := []string{toolchain.Etcd, toolchain.KubeAPIServer}
-	if !o.APIServerOnly {
-		tools = slices.Clone(toolchain.Plane)
-		tools[slices.Index(tools, toolchain.ExternalSecrets)] = o.ExternalSecrets
+	tools := toolchain.Plane
+	if o.APIServerOnly {
+		tools = []string{toolchain.Etcd, toolchain.KubeAPIServer}
 	}
 	bin, err := toolchain.Ensure(ctx, tools, o.Progress)
 	if err != nil {

@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
-	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 )
 
 // TestPlane starts a plane, tests its parts and stops it.
@@ -128,17 +127,6 @@ func testRoles(ctx context.Context, t *testing.T, p *Plane) {
 			}
 		})
 	}
-}
-
-// TestExternalSecrets016 verifies that a plane runs with the oldest External Secrets version that
-// is supported.
-func TestExternalSecrets016(t *testing.T) {
-	p, err := Start(t.Context(), Options{Dir: filepath.Join(t.TempDir(), "plane"), ExternalSecrets: toolchain.ExternalSecrets016})
-	if err != nil {
-		t.Fatalf("Start(...): %v", err)
-	}
-	defer p.Stop()
-	testExternalSecret(t.Context(), t, p)
 }
 
 // testExternalSecret verifies that the External Secrets controller writes a Secret, and sets the

@@ -31,8 +31,8 @@ func (p *Plane) run(name, tool string, env []string, args ...string) (*process.P
 }
 
 // serve starts a process of the plane and waits until its health URL answers.
-func (p *Plane) serve(ctx context.Context, name, tool, health string, env []string, args ...string) error {
-	proc, err := p.run(name, tool, env, args...)
+func (p *Plane) serve(ctx context.Context, name, health string, env []string, args ...string) error {
+	proc, err := p.run(name, name, env, args...)
 	if err != nil {
 		return err
 	}

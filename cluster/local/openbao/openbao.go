@@ -87,7 +87,7 @@ func writeConfig(path, address string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	config := fmt.Sprintf(`{"storage": {"inmem": {}}, "listener": {"tcp": {"address": %q, "tls_disable": true}}}`, address)
+	config := fmt.Sprintf(`{"disable_mlock": true, "storage": {"inmem": {}}, "listener": {"tcp": {"address": %q, "tls_disable": true}}}`, address)
 	return os.WriteFile(path, []byte(config), 0o600)
 }
 

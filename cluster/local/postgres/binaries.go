@@ -89,37 +89,13 @@ func download(ctx context.Context, major int) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	unlock, err := toolchain.Lock(ctx, filepath.Join(cache, "postgres.lock"))
-	if err != nil {
-		return "", err
-	}
-	defer unlock()
-
 	dir := filepath.Join(cache, fmt.Sprintf("postgres-%d", major))
-	bin, done := filepath.Join(dir, "bin"), filepath.Join(dir, "downloaded")
-	if _, err := os.Stat(done); err == nil {
-		return bin, nil
-	}
-	if err := os.RemoveAll(dir); err != nil { // An interrupted download.
-		return "", fmt.Errorf("cannot remove incomplete binaries: %w", err)
-	}
-	if micromamba, lookErr := exec.LookPath("micromamba"); lookErr == nil {
-		err = downloadConda(ctx, micromamba, dir, major)
-	} else {
-		err = downloadEmbedded(cache, dir, major)
-	}
-	if err != nil {
-		return "", err
-	}
-	return bin, os.WriteFile(done, nil, 0o600)
-}
-
-func downloadConda(ctx context.Context, micromamba, dir string, major int) error {
-	c := exec.CommandContext(ctx, micromamba, "create", "--yes", "--quiet", "--prefix", dir, "--override-channels", "--channel", "conda-forge", fmt.Sprintf("postgresql=%d", major))
-	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot run micromamba: %w: %s", err, out)
-	}
-	return nil
+	return filepath.Join(dir, "bin"), toolchain.InstallOnce(ctx, dir, func() error {
+		if toolchain.HasConda() {
+			return toolchain.Conda(ctx, dir, fmt.Sprintf("postgresql=%d", major))
+		}
+		return downloadEmbedded(cache, dir, major)
+	})
 }
 
 // downloadEmbedded uses a library that downloads the binaries only when it starts a server. As root
@@ -134,7 +110,8 @@ func downloadEmbedded(cache, dir string, major int) error {
 		return fmt.Errorf("cannot create temporary folder: %w", err)
 	}
 	defer os.RemoveAll(run) // The binaries are in another folder.
-	db := embedded.NewDatabase(embedded.DefaultConfig().Version(embeddedVersions[major]).Port(uint32(port)).CachePath(cache).BinariesPath(dir).RuntimePath(run).Logger(nil))
+	config := embedded.DefaultConfig().Version(embeddedVersions[major]).Port(uint32(port))
+	db := embedded.NewDatabase(config.CachePath(cache).BinariesPath(dir).RuntimePath(run).Logger(nil))
 	if err = db.Start(); err == nil {
 		err = db.Stop()
 	}

@@ -1,6 +1,6 @@
 // Package process starts and stops the child processes of the local control plane.
 //
-// Every child writes to its own log file and leads its own process group. The kernel kills it when
+// Every child writes to its own log file and leads its own process group. Linux kills it when
 // the process that started it dies, so a crashed test leaves nothing running.
 package process
 
@@ -78,7 +78,8 @@ func Start(s Spec) (*Process, error) {
 
 	cmd := exec.Command(s.Path, s.Args...) //nolint:noctx // A child outlives the context of its start; Stop ends it.
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = s.Env, s.Dir, log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL, Credential: s.Credential}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: s.Credential}
+	killWithParent(cmd.SysProcAttr)
 
 	started := make(chan error, 1)
 	forks() <- func() { started <- cmd.Start() }

@@ -43,12 +43,11 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 		if !ok {
 			return nil, nil, fmt.Errorf("cannot build %q: there is no such tool", name)
 		}
-		if t.installed != nil {
-			if path := t.installed.find(ctx); path != "" {
-				_, _ = fmt.Fprintf(b.progress, "Using the installed %s\n", path)
-				paths[name] = path
-				continue
-			}
+		if paths[name] = b.prebuilt(ctx, t); paths[name] != "" {
+			continue
+		}
+		if t.module == "" {
+			return nil, nil, fmt.Errorf("cannot find %s; install it, or install micromamba", name)
 		}
 		hash, err := b.hash(ctx, t)
 		if err != nil {
@@ -79,6 +78,28 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 	return paths, steps, nil
 }
 
+// prebuilt returns the path of a tool that is installed or comes from conda-forge, or "".
+func (b builder) prebuilt(ctx context.Context, t tool) string {
+	for _, p := range t.installed {
+		if path := p.find(ctx); path != "" {
+			_, _ = fmt.Fprintf(b.progress, "Using the installed %s\n", path)
+			return path
+		}
+	}
+	if t.conda == "" || !HasConda() {
+		return ""
+	}
+	dir := filepath.Join(b.cache, strings.ReplaceAll(t.conda, "=", "-"))
+	if err := InstallOnce(ctx, dir, func() error {
+		_, _ = fmt.Fprintf(b.progress, "Installing %s from conda-forge\n", t.conda)
+		return Conda(ctx, dir, t.conda)
+	}); err != nil {
+		_, _ = fmt.Fprintln(b.progress, err) // A build is the next source.
+		return ""
+	}
+	return filepath.Join(dir, "bin", t.installed[len(t.installed)-1].name)
+}
+
 // hash returns a hash of everything that changes the tools of a module.
 func (b builder) hash(ctx context.Context, t tool) (string, error) {
 	dir := filepath.Join(b.modules, t.module)
@@ -88,8 +109,8 @@ func (b builder) hash(ctx context.Context, t tool) (string, error) {
 	}
 	h := sha256.New()
 	_, _ = fmt.Fprintf(h, "%s/%s %s%s\n", runtime.GOOS, runtime.GOARCH, version, linkFlags) // Writing to a hash never fails.
-	if t.hollow != nil {
-		_, _ = fmt.Fprintln(h, *t.hollow)
+	if t.omit != nil {
+		_, _ = fmt.Fprintln(h, *t.omit)
 	}
 
 	files := []string{filepath.Join(dir, "go.mod"), filepath.Join(dir, "go.sum")}
@@ -116,31 +137,18 @@ func (b builder) hash(ctx context.Context, t tool) (string, error) {
 // waited.
 func (b builder) build(ctx context.Context, tools map[string]tool, paths map[string]string, names []string) error {
 	folder := filepath.Dir(paths[names[0]])
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return err
-	}
-	unlock, err := Lock(ctx, filepath.Join(folder, ".lock"))
+	unlock, err := lock(ctx, filepath.Join(folder, ".lock"))
 	if err != nil {
 		return err
 	}
 	defer unlock()
 
-	t := tools[names[0]]
-	built := filepath.Join(folder, "new") + string(filepath.Separator)
-	defer os.RemoveAll(built) // Best effort: the next build removes it too.
-	if err := os.MkdirAll(built, 0o755); err != nil {
+	built, err := os.MkdirTemp(folder, "new")
+	if err != nil {
 		return err
 	}
+	defer os.RemoveAll(built) // Best-effort cleanup.
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", linkFlags, "-o", built}
-	if t.hollow != nil {
-		src := filepath.Join(folder, "src")
-		defer os.RemoveAll(src) // As above.
-		modfile, err := t.hollow.prepare(ctx, filepath.Join(b.modules, t.module), src)
-		if err != nil {
-			return err
-		}
-		args = append(args, "-modfile", modfile)
-	}
 	var missing []string
 	for _, name := range names {
 		if _, err := os.Stat(paths[name]); errors.Is(err, os.ErrNotExist) {
@@ -151,7 +159,16 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 	if len(missing) == 0 {
 		return nil
 	}
-	if _, err := goCommand(ctx, filepath.Join(b.modules, t.module), args...); err != nil {
+	t := tools[names[0]]
+	dir := filepath.Join(b.modules, t.module)
+	if t.omit != nil {
+		source := filepath.Join(built, "source")
+		if err := t.omit.prepare(ctx, dir, source); err != nil {
+			return err
+		}
+		dir = source
+	}
+	if _, err := goCommand(ctx, dir, args...); err != nil {
 		return err
 	}
 	for _, name := range missing {
@@ -162,8 +179,11 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 	return nil
 }
 
-// Lock waits for an exclusive lock. The kernel releases it when this process ends.
-func Lock(ctx context.Context, path string) (unlock func(), err error) {
+// lock waits for an exclusive lock. The kernel releases it when this process ends.
+func lock(ctx context.Context, path string) (unlock func(), err error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return nil, err
+	}
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err

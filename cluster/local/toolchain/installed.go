@@ -2,9 +2,12 @@ package toolchain
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -12,43 +15,70 @@ import (
 // same.
 const AssetsDirEnv = "KUBEBUILDER_ASSETS"
 
-// An executable may be installed on this machine.
-type executable struct {
-	// name of the file.
+// A version is a major and a minor version.
+type version [2]int
+
+var versionPattern = regexp.MustCompile(`\d+\.\d+`)
+
+// A program may be installed on this machine.
+type program struct {
 	name string
-	// args print the version.
-	args []string
-	// versions are the prefixes of tested versions.
-	versions []string
+	// args make the program print its version.
+	args string
+	// oldest is the oldest supported version.
+	oldest version
 }
 
-// find returns the path of an executable with a tested version in AssetsDirEnv or PATH, or "".
-func (e *executable) find(ctx context.Context) string {
-	dirs := filepath.SplitList(os.Getenv("PATH"))
-	if d := os.Getenv(AssetsDirEnv); d != "" {
-		dirs = append([]string{d}, dirs...)
-	}
-	for _, d := range dirs {
-		path, err := filepath.Abs(filepath.Join(d, e.name))
-		if err != nil {
+// find returns the path of the program in AssetsDirEnv or PATH, or "" if no version there is supported.
+func (p program) find(ctx context.Context) string {
+	for _, dir := range append([]string{os.Getenv(AssetsDirEnv)}, filepath.SplitList(os.Getenv("PATH"))...) {
+		path, err := filepath.Abs(filepath.Join(dir, p.name))
+		if dir == "" || err != nil {
 			continue
 		}
-		out, err := exec.CommandContext(ctx, path, e.args...).Output()
-		if err == nil && e.accepts(string(out)) {
+		out, err := exec.CommandContext(ctx, path, strings.Fields(p.args)...).CombinedOutput()
+		var v version
+		_, _ = fmt.Sscanf(versionPattern.FindString(string(out)), "%d.%d", &v[0], &v[1]) // No version counts as 0.0.
+		if err == nil && slices.Compare(v[:], p.oldest[:]) >= 0 {
 			return path
 		}
 	}
 	return ""
 }
 
-// accepts reports whether a word of the output is a tested version.
-func (e *executable) accepts(output string) bool {
-	for word := range strings.FieldsSeq(output) {
-		for _, v := range e.versions {
-			if strings.HasPrefix(strings.TrimPrefix(word, "v"), v) {
-				return true
-			}
-		}
+// InstallOnce calls install to create a folder, unless an earlier call has succeeded. If several
+// processes need the folder, one installs and the others wait.
+func InstallOnce(ctx context.Context, dir string, install func() error) error {
+	unlock, err := lock(ctx, dir+".lock")
+	if err != nil {
+		return err
 	}
-	return false
+	defer unlock()
+
+	done := filepath.Join(dir, "installed")
+	if _, err := os.Stat(done); err == nil {
+		return nil
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return fmt.Errorf("cannot remove an interrupted installation: %w", err)
+	}
+	if err := install(); err != nil {
+		return err
+	}
+	return os.WriteFile(done, nil, 0o600)
+}
+
+// HasConda reports whether this machine can install packages of conda-forge.
+func HasConda() bool {
+	_, err := exec.LookPath("micromamba")
+	return err == nil
+}
+
+// Conda installs a package of conda-forge, NAME=VERSION, in a new folder.
+func Conda(ctx context.Context, dir, pkg string) error {
+	cmd := exec.CommandContext(ctx, "micromamba", "create", "--yes", "--quiet", "--prefix", dir, "--override-channels", "--channel", "conda-forge", pkg)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot install %s from conda-forge: %w: %s", pkg, err, out)
+	}
+	return nil
 }

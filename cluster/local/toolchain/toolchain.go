@@ -1,5 +1,5 @@
-// Package toolchain builds the executables of the local control plane from Go modules into a cache
-// folder.
+// Package toolchain provides the programs of the local control plane. It uses a program of this machine
+// if its version is supported, then a package of conda-forge, and otherwise builds it from Go modules.
 //
 // It rebuilds a tool only if its tool module, the link flags, the Go version or the platform
 // change. If several processes need the same tool, one builds it and the others wait.
@@ -32,8 +32,7 @@ func Binary(ctx context.Context, name string) (string, error) {
 	return paths[name], nil
 }
 
-// Ensure returns the path of each named tool. It uses installed executables with a tested version,
-// and builds the other tools if they are missing.
+// Ensure returns the path of each named tool. It installs or builds the missing ones.
 func Ensure(ctx context.Context, names []string, progress io.Writer) (map[string]string, error) {
 	b, err := newBuilder(ctx, progress)
 	if err != nil {
@@ -63,7 +62,7 @@ func Prepare(ctx context.Context, progress io.Writer) error {
 	return run(ctx, progress, steps)
 }
 
-// programs are the packages of this repository that a started plane runs. Compiled together, they
+// programs are the packages of this repository that a started control plane runs. Compiled together, they
 // are compiled once.
 var programs = []string{"./cmd/provider", "./functions/...", "./test/terdutserver/...", "./cluster/local/cmd/run"}
 
@@ -142,7 +141,8 @@ func Root(ctx context.Context) (string, error) {
 func goCommand(ctx context.Context, dir string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
+	// With the default of GOGC, the compiler spends much of its time on garbage collection.
+	cmd.Env = append(os.Environ(), "GOGC=400", "CGO_ENABLED=0", "GOWORK=off", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
 	// After an interrupt, the go command removes its temporary folder.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 10 * time.Second

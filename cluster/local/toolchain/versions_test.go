@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -15,26 +16,22 @@ func TestDocumentedVersions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for part, modules := range map[string][]struct{ tools, module string }{
-		"Kubernetes":       {{"kubernetes", "k8s.io/kubernetes"}},
-		"Crossplane":       {{"kubernetes", CrossplaneModule}},
-		"External Secrets": {{"externalsecrets", externalSecretsModule}, {"externalsecrets-0.16", externalSecretsModule}},
-	} {
-		var versions []string
-		for _, m := range modules {
-			mod, err := os.ReadFile(filepath.Join(root, "cluster", "tools", m.tools, "go.mod"))
-			if err != nil {
-				t.Fatal(err)
-			}
-			found := regexp.MustCompile(`(?m)` + regexp.QuoteMeta(m.module) + ` v(\d+\.\d+)\.`).FindSubmatch(mod)
-			if found == nil {
-				t.Fatalf("cluster/tools/%s does not require %s", m.tools, m.module)
-			}
-			versions = append(versions, string(found[1]))
+	required := func(tools, module string) string {
+		out, err := goCommand(t.Context(), filepath.Join(root, "cluster", "tools", tools), "list", "-m", "-f={{.Version}}", module)
+		if err != nil {
+			t.Fatal(err)
 		}
-		row := regexp.MustCompile(`(?m)^\| ` + part + `.*$`).FindString(string(page))
-		if cells := strings.Split(row, " | "); len(cells) < 4 || cells[2] != strings.Join(versions, ", ") {
-			t.Errorf("docs/install.md: the row of %s does not say that it is tested with %s: %s", part, strings.Join(versions, ", "), row)
+		return versionPattern.FindString(string(out))
+	}
+	for component, want := range map[string][]string{
+		"Kubernetes":       {condaKubernetes, required("kubernetes", "k8s.io/kubernetes")},
+		"Crossplane":       {required("kubernetes", CrossplaneModule)},
+		"External Secrets": {required("externalsecrets", ExternalSecretsModule)},
+		"OpenBao":          {condaVault, required("openbao", "github.com/hashicorp/vault")},
+	} {
+		row := regexp.MustCompile(`(?m)^\| ` + component + `.*$`).FindString(string(page))
+		if cells := strings.Split(row, " | "); len(cells) < 4 || !slices.Equal(versionPattern.FindAllString(cells[2], -1), want) {
+			t.Errorf("docs/install.md does not say that make test uses %s %v: %s", component, want, row)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func apiServer(t *testing.T) (*local.Plane, client.Client) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stores, err := toolchain.HollowModuleDir(ctx, toolchain.ExternalSecrets)
+	stores, err := toolchain.ModuleDir(ctx, toolchain.ExternalSecretsModule)
 	if err != nil {
 		t.Fatal(err)
 	}
