@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// chartFiles are the templates of Crossplane's Helm chart that a plane without pods needs:
+// chartFiles are the templates of Crossplane's Helm chart that a control plane without pods needs:
 // identities, roles and empty TLS Secrets.
 var chartFiles = []string{
 	"serviceaccount.yaml",

@@ -82,7 +82,7 @@ func (p *Plane) startCrossplane(ctx context.Context) error {
 	return run.Wait()
 }
 
-// configureCrossplane sets the variables of the Helm chart, with ports and folders of this plane.
+// configureCrossplane sets the variables of the Helm chart, with ports and folders of this control plane.
 func (p *Plane) configureCrossplane(ctx context.Context) error {
 	kubeconfig, err := p.ServiceAccountKubeconfig(ctx, SystemNamespace, crossplaneName)
 	if err != nil {
@@ -168,8 +168,8 @@ func (p *Plane) startRBACManager(ctx context.Context) error {
 // initCrossplane runs Crossplane's initialisation, which creates its certificates and default
 // objects.
 func (p *Plane) initCrossplane(ctx context.Context) error {
-	// Crossplane has no rights until the controller manager has aggregated its ClusterRole.
-	if err := p.wait(ctx, "the rights of crossplane", func(ctx context.Context) error {
+	// Crossplane has no permissions until the controller manager has aggregated its ClusterRole.
+	if err := p.wait(ctx, "the permissions of crossplane", func(ctx context.Context) error {
 		role := &rbacv1.ClusterRole{}
 		if err := p.client.Get(ctx, client.ObjectKey{Name: crossplaneName}, role); err != nil {
 			return fmt.Errorf("cannot get ClusterRole %q: %w", crossplaneName, err)

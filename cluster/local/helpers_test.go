@@ -64,7 +64,7 @@ func waitForCondition(ctx context.Context, t *testing.T, p *Plane, apiVersion, k
 	}
 }
 
-// wantStopped verifies that no process has the plane's folder in its command line or environment.
+// wantStopped verifies that no process has the control plane's folder in its command line or environment.
 func wantStopped(t *testing.T, dir string) {
 	t.Helper()
 	procs, err := filepath.Glob("/proc/[0-9]*")

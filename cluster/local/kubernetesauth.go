@@ -10,11 +10,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// KubernetesAuth is the mount of OpenBao's Kubernetes auth method. ServiceAccounts of the plane can
+// KubernetesAuth is the mount of OpenBao's Kubernetes auth method. ServiceAccounts of the control plane can
 // log in with its roles.
 const KubernetesAuth = "kubernetes"
 
-// enableKubernetesAuth lets OpenBao validate tokens with the API server of the plane. For this,
+// enableKubernetesAuth lets OpenBao validate tokens with the API server of the control plane. For this,
 // OpenBao has the token of a ServiceAccount that can only review tokens.
 func (p *Plane) enableKubernetesAuth(ctx context.Context) error {
 	const reviewer = "openbao"

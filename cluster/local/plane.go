@@ -36,14 +36,14 @@ const (
 	stopGrace = 5 * time.Second
 )
 
-// Options of a plane. The zero value is useful.
+// Options of a control plane. The zero value is useful.
 type Options struct {
 	// Dir is the folder for keys, kubeconfigs, logs and data. It must be empty or missing. The
 	// default is a new temporary folder.
 	Dir string
-	// Keep leaves Dir in place when the plane stops. Dir also stays after a failure, see Failed.
+	// Keep leaves Dir in place when the control plane stops. Dir also stays after a failure, see Failed.
 	Keep bool
-	// Progress receives a line for each part that was built or is ready. The default discards them.
+	// Progress receives a line for each component that was built or is ready. The default discards them.
 	Progress io.Writer
 	// Postgres has the options of the PostgreSQL server. Its default folder is postgres in Dir.
 	Postgres postgres.Options
@@ -57,7 +57,7 @@ type Options struct {
 
 // A Plane is a running control plane.
 type Plane struct {
-	// Dir is the folder for the state of the plane.
+	// Dir is the folder for the state of the control plane.
 	Dir string
 	// Logs is the folder with one log file for each process.
 	Logs string
@@ -80,7 +80,7 @@ type Plane struct {
 	processes map[string]*process.Process
 }
 
-// Start starts a plane and waits until all parts are ready. It first builds missing executables,
+// Start starts a control plane and waits until all components are ready. It first builds missing executables,
 // which takes minutes. When Start fails, no process is left, and the error names the folder with the
 // logs. When the context is cancelled, the folder is removed.
 func Start(ctx context.Context, o Options) (*Plane, error) {
@@ -127,7 +127,7 @@ func (p *Plane) Failed(err error) error {
 	return fmt.Errorf("%w; try again, and if it fails again, read the logs in %s", err, p.Logs)
 }
 
-// stateDir creates the folder of a plane.
+// stateDir creates the folder of a control plane.
 func stateDir(dir string) (string, error) {
 	if dir == "" {
 		return os.MkdirTemp("", "terdut-")
@@ -149,7 +149,7 @@ func stateDir(dir string) (string, error) {
 	return dir, nil
 }
 
-// start starts each part as soon as the parts that it needs are ready.
+// start starts each component as soon as the components that it needs are ready.
 func (p *Plane) start(ctx context.Context) error {
 	if p.options.APIServerOnly {
 		return p.startAPIServer(ctx)
@@ -177,7 +177,7 @@ func (p *Plane) start(ctx context.Context) error {
 	return p.createSecretStore(ctx)
 }
 
-// startControlPlane starts the parts that run in or next to a Kubernetes cluster.
+// startControlPlane starts the components that run in or next to a Kubernetes cluster.
 func (p *Plane) startControlPlane(ctx context.Context) error {
 	if err := p.startAPIServer(ctx); err != nil {
 		return err
@@ -193,7 +193,7 @@ func (p *Plane) startControlPlane(ctx context.Context) error {
 // limit.
 func (p *Plane) Config() *rest.Config { return rest.CopyConfig(p.config) }
 
-// Stop stops all processes and removes the folder of the plane, unless Options.Keep is set. It may
+// Stop stops all processes and removes the folder of the control plane, unless Options.Keep is set. It may
 // be called more than once.
 func (p *Plane) Stop() {
 	p.mu.Lock()

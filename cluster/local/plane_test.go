@@ -17,7 +17,7 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// TestPlane starts a plane, tests its parts and stops it.
+// TestPlane starts a control plane, tests its components and stops it.
 func TestPlane(t *testing.T) {
 	ctx := t.Context()
 	dir := filepath.Join(t.TempDir(), "plane")
@@ -130,7 +130,7 @@ func testRoles(ctx context.Context, t *testing.T, p *Plane) {
 }
 
 // testExternalSecret verifies that the External Secrets controller writes a Secret, and sets the
-// status that functions/internal/delivery reads: status.binding names the Secret, unless the record
+// status that functions/internal/delivery reads: status.binding names the Secret, unless the KV secret
 // has no keys.
 func testExternalSecret(ctx context.Context, t *testing.T, p *Plane) {
 	for path, data := range map[string]map[string]any{"a/greeting": {"text": "hello"}, "a/empty": {}} {

@@ -11,14 +11,14 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
 
-// run starts a process of the plane.
+// run starts a process of the control plane.
 func (p *Plane) run(name, tool string, env []string, args ...string) (*process.Process, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.stopped {
 		return nil, fmt.Errorf("cannot start %s: the control plane was stopped", name)
 	}
-	// The environment is fixed: proxies or kubeconfigs of the user must not change the plane.
+	// The environment is fixed: proxies or kubeconfigs of the user must not change the control plane.
 	proc, err := process.Start(process.Spec{
 		Name: name, Path: p.bin[tool], Args: args, Env: append([]string{"HOME=" + p.Dir, "PATH=/usr/bin:/bin"}, env...),
 		Dir: p.Dir, LogFile: filepath.Join(p.Logs, name+".log"),
@@ -30,7 +30,7 @@ func (p *Plane) run(name, tool string, env []string, args ...string) (*process.P
 	return proc, nil
 }
 
-// serve starts a process of the plane and waits until its health URL answers.
+// serve starts a process of the control plane and waits until its health URL answers.
 func (p *Plane) serve(ctx context.Context, name, health string, env []string, args ...string) error {
 	proc, err := p.run(name, name, env, args...)
 	if err != nil {
@@ -66,8 +66,8 @@ func (p *Plane) Restart(name string) error {
 	return nil
 }
 
-// ready reports that a part is ready.
-func (p *Plane) ready(part string) { p.report("%s is ready", part) }
+// ready reports that a component is ready.
+func (p *Plane) ready(component string) { p.report("%s is ready", component) }
 
 // report writes a line about the progress of the start.
 func (p *Plane) report(format string, args ...any) {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// tokenSeconds is the lifetime of tokens. Nothing renews them, so they must outlive the plane.
+// tokenSeconds is the lifetime of tokens. Nothing renews them, so they must outlive the control plane.
 const tokenSeconds = 30 * 24 * 60 * 60
 
 // ServiceAccountConfig returns a client configuration with a new token of a ServiceAccount.

@@ -21,16 +21,28 @@ func TestVersion(t *testing.T) {
 		before []string
 		want   want
 	}{
-		"Tag":        {reason: "A tag is the version.", tags: []string{"v0.1.0"}, before: []string{"v0.1.0"}, want: want{version: "v0.1.0", tagged: true}},
-		"HighestTag": {reason: "The highest tag by semantic order is the version.", tags: []string{"v0.9.0", "v0.10.0"}, want: want{version: "v0.10.0", tagged: true}},
+		"Tag": {reason: "A tag is the version.", tags: []string{"v0.1.0"}, before: []string{"v0.1.0"}, want: want{version: "v0.1.0", tagged: true}},
+		"HighestTag": {
+			reason: "The highest tag by semantic order is the version.",
+			tags:   []string{"v0.9.0", "v0.10.0"}, want: want{version: "v0.10.0", tagged: true},
+		},
 		"PreRelease": {reason: "A pre-release is tagged like any other version.", tags: []string{"v0.2.0-rc.1"}, want: want{version: "v0.2.0-rc.1", tagged: true}},
 		"OtherTags": {
 			reason: "Incomplete versions and build metadata are ignored.",
 			tags:   []string{"latest", "v1", "v1.2", "1.2.3", "v0.3.0+build"}, want: want{version: "v0.1.0-0.0.20260102030405-0123456789ab"},
 		},
-		"NoTag":           {reason: "Before the first release, the version is a pre-release of v0.1.0.", want: want{version: "v0.1.0-0.0.20260102030405-0123456789ab"}},
-		"Later":           {reason: "After a release, the version is a pre-release of the next one.", before: []string{"v0.1.0", "v0.2.0"}, want: want{version: "v0.2.1-0.20260102030405-0123456789ab"}},
-		"AfterPreRelease": {reason: "After a pre-release, the version is between it and the next one.", before: []string{"v0.2.0-rc.1"}, want: want{version: "v0.2.0-rc.1.0.20260102030405-0123456789ab"}},
+		"NoTag": {
+			reason: "Before the first release, the version is a pre-release of v0.1.0.",
+			want:   want{version: "v0.1.0-0.0.20260102030405-0123456789ab"},
+		},
+		"Later": {
+			reason: "After a release, the version is a pre-release of the next one.",
+			before: []string{"v0.1.0", "v0.2.0"}, want: want{version: "v0.2.1-0.20260102030405-0123456789ab"},
+		},
+		"AfterPreRelease": {
+			reason: "After a pre-release, the version is between it and the next one.",
+			before: []string{"v0.2.0-rc.1"}, want: want{version: "v0.2.0-rc.1.0.20260102030405-0123456789ab"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

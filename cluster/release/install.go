@@ -25,7 +25,16 @@ var installFiles = []struct {
 	name string
 	// function that needs the file. Without one, all install manifests have it.
 	function string
-}{{name: "provider.yaml"}, {name: "crossplane.yaml"}, {name: "crossplane-terdutserver.yaml", function: "function-terdutserver"}}
+}{
+	{name: "provider.yaml"},
+	{name: "functions.yaml"},
+	{name: "teams.yaml"},
+	{name: "crossplane.yaml"},
+	{name: "crossplane-terdutserver.yaml", function: "function-terdutserver"},
+}
+
+// runtimeConfigs names the DeploymentRuntimeConfig in installFiles for each kind of package.
+var runtimeConfigs = map[string]string{pkgv1.ProviderKind: "provider-terdut", pkgv1.FunctionKind: "function-terdut"}
 
 const (
 	packageManifest = `apiVersion: pkg.crossplane.io/v1
@@ -34,10 +43,6 @@ metadata:
   name: %s
 spec:
   package: %s
-`
-	// runtimeConfig is part of the spec of the Provider. The object is in provider.yaml.
-	runtimeConfig = `  runtimeConfigRef:
-    name: provider-terdut
 `
 	// mirrorManifest redirects Crossplane from the public registry to a mirror.
 	mirrorManifest = `apiVersion: pkg.crossplane.io/v1beta1
@@ -87,8 +92,8 @@ func Manifests(source, registry, version string, packages []images.Package) (map
 				continue
 			}
 			m := fmt.Appendf(nil, packageManifest, p.Kind(), p.ObjectName(), ref+":"+version)
-			if p.Kind() == pkgv1.ProviderKind {
-				m = append(m, runtimeConfig...)
+			if config, ok := runtimeConfigs[p.Kind()]; ok {
+				m = fmt.Appendf(m, "  runtimeConfigRef:\n    name: %s\n", config)
 			}
 			documents = append(documents, m)
 		}

@@ -94,10 +94,10 @@ func TestManifest(t *testing.T) {
 				t.Errorf("%s %s does not match its schema: %v", o.GetKind(), o.GetName(), err)
 			}
 		}
-		if o.GetKind() == "Provider" {
+		if o.GetKind() == "Provider" || o.GetKind() == "Function" {
 			name, _, err := unstructured.NestedString(o.Object, "spec", "runtimeConfigRef", "name")
 			if !contains(objects, "DeploymentRuntimeConfig", name) {
-				t.Errorf("runtimeConfigRef of the Provider: %q is not in the manifest: %v", name, err)
+				t.Errorf("runtimeConfigRef of %s: %q is not in the manifest: %v", o.GetName(), name, err)
 			}
 		}
 		if o.GetKind() == "ImageConfig" && o.GetName() == "terdut-mirror" {

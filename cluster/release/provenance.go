@@ -44,6 +44,8 @@ func (b *builder) writeProvenance() error {
 	environment := object{}
 	for _, p := range b.Platforms {
 		platforms = append(platforms, p.String())
+	}
+	for _, p := range slices.Concat(b.Platforms, b.PluginPlatforms) {
 		environment[p.String()] = images.Environment(p)
 	}
 	source := "git+" + repository
@@ -65,25 +67,36 @@ func (b *builder) writeProvenance() error {
 	})
 }
 
-// pushed describes what a registry has after `crossplane xpkg push` with the files of a package:
-// the image of the only file, or an index of all images.
-func (b *builder) pushed(p images.Package) (descriptor, error) {
-	var adds []mutate.IndexAddendum
-	for _, platform := range b.platforms(p) {
-		img, err := tarball.ImageFromPath(filepath.Join(b.out, p.FileName(platform)), nil)
+// An artifact is an image or an index of images.
+type artifact interface {
+	partial.Describable
+	partial.WithRawManifest
+}
+
+// artifact returns what a registry has after `crossplane xpkg push` with the files of a package in a
+// folder: the image of the only file, or an index of all images.
+func (o *Options) artifact(dir string, p images.Package) (artifact, error) {
+	var index v1.ImageIndex = empty.Index
+	for _, platform := range o.platforms(p) {
+		img, err := tarball.ImageFromPath(filepath.Join(dir, p.FileName(platform)), nil)
 		if err != nil {
-			return descriptor{}, err
+			return nil, err
 		}
-		if img, err = images.Annotate(img); err != nil {
-			return descriptor{}, err
+		if img, err = images.Annotate(img); err != nil || len(o.platforms(p)) == 1 {
+			return img, err
 		}
-		adds = append(adds, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: platform.OS, Architecture: platform.Architecture}}})
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &platform}})
 	}
-	var pushed partial.Describable = mutate.AppendManifests(empty.Index, adds...)
-	if len(adds) == 1 {
-		pushed = adds[0].Add
+	return index, nil
+}
+
+// pushed describes the artifact of a package.
+func (b *builder) pushed(p images.Package) (descriptor, error) {
+	a, err := b.artifact(b.out, p)
+	if err != nil {
+		return descriptor{}, err
 	}
-	d, err := partial.Descriptor(pushed)
+	d, err := partial.Descriptor(a)
 	if err != nil {
 		return descriptor{}, err
 	}

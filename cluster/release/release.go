@@ -43,8 +43,10 @@ type Options struct {
 	Registry string
 	// Packages to build.
 	Packages []images.Package
-	// Plugin is the kubectl plugin, which is built for the same platforms.
+	// Plugin is the kubectl plugin.
 	Plugin images.Package
+	// PluginPlatforms are the platforms of the plugin.
+	PluginPlatforms []v1.Platform
 	// Progress receives a line for each step.
 	Progress io.Writer
 }
@@ -141,7 +143,7 @@ func (b *builder) build(ctx context.Context) error {
 			}
 		}
 	}
-	for _, platform := range b.Platforms {
+	for _, platform := range b.PluginPlatforms {
 		if err := b.plugin(ctx, platform); err != nil {
 			return err
 		}
@@ -170,11 +172,20 @@ func (b *builder) build(ctx context.Context) error {
 }
 
 // platforms returns the platforms of a package. One without a program is built once.
-func (b *builder) platforms(p images.Package) []v1.Platform {
+func (o *Options) platforms(p images.Package) []v1.Platform {
 	if p.Main == "" {
-		return b.Platforms[:1]
+		return o.Platforms[:1]
 	}
-	return b.Platforms
+	return o.Platforms
+}
+
+// pluginName returns the name of the plugin's file for a platform.
+func (o *Options) pluginName(platform v1.Platform) string {
+	name := fmt.Sprintf("%s-%s-%s", o.Plugin.Name, platform.OS, platform.Architecture)
+	if platform.OS == "windows" {
+		name += ".exe"
+	}
+	return name
 }
 
 // pack writes the file of a package and the bill of materials of its program.
@@ -199,17 +210,13 @@ func (b *builder) pack(ctx context.Context, p images.Package, platform v1.Platfo
 // plugin writes the kubectl plugin for a platform, and its bill of materials.
 func (b *builder) plugin(ctx context.Context, platform v1.Platform) error {
 	i := &images.Builder{Source: b.source, Cache: b.cache, Platform: platform, Version: b.commit.Version}
-	file := filepath.Join(b.out, fmt.Sprintf("%s-%s-%s", b.Plugin.Name, platform.OS, platform.Architecture))
+	file := filepath.Join(b.out, b.pluginName(platform))
 	bin, err := b.program(ctx, i, b.Plugin, file)
 	if err != nil {
 		return err
 	}
-	content, err := os.ReadFile(bin)
-	if err != nil {
-		return fmt.Errorf("cannot read program: %w", err)
-	}
 	b.report("%s", filepath.Base(file))
-	return writeFile(file, content)
+	return os.Rename(bin, file)
 }
 
 // program compiles a program, writes its bill of materials next to the given file, and returns its
@@ -238,8 +245,8 @@ func (b *builder) program(ctx context.Context, i *images.Builder, p images.Packa
 	return bin, writeJSON(file+".cdx.json", bom)
 }
 
-func (b *builder) report(format string, args ...any) {
-	_, _ = fmt.Fprintf(b.Progress, format+"\n", args...)
+func (o *Options) report(format string, args ...any) {
+	_, _ = fmt.Fprintf(o.Progress, format+"\n", args...)
 }
 
 // A descriptor identifies a file or an image.

@@ -38,8 +38,9 @@ func smallRepository(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, content := range map[string]string{
-		"go.mod":                                       "module github.com/ryuvia/provider-terdut\n\ngo 1.26\n",
-		"cmd/hello/main.go":                            "package main\n\nimport \"github.com/ryuvia/provider-terdut/internal/version\"\n\nfunc main() { println(version.Version) }\n",
+		"go.mod": "module github.com/ryuvia/provider-terdut\n\ngo 1.26\n",
+		"cmd/hello/main.go": "package main\n\nimport \"github.com/ryuvia/provider-terdut/internal/version\"\n\n" +
+			"func main() { println(version.Version) }\n",
 		"internal/version/version.go":                  "package version\n\nvar Version = \"unset\"\n",
 		"examples/hello.yaml":                          "apiVersion: example.org/v1\nkind: Hello\nmetadata:\n  name: hello\n",
 		"package/crossplane.yaml":                      "apiVersion: meta.pkg.crossplane.io/v1\nkind: Provider\nmetadata:\n  name: provider-hello\n",
@@ -47,6 +48,8 @@ func smallRepository(t *testing.T) string {
 		"package/install/provider.yaml":                "# Roles.\nkind: ServiceAccount\n",
 		"package/install/crossplane.yaml":              "kind: ClusterRole\n",
 		"package/install/crossplane-terdutserver.yaml": "kind: ClusterRole\n",
+		"package/install/functions.yaml":               "kind: DeploymentRuntimeConfig\n",
+		"package/install/teams.yaml":                   "kind: ClusterRole\n",
 		"CHANGELOG.md":                                 "# Changelog\n\n## [Unreleased]\n\n## [0.1.0] - 2026-01-02\n",
 	} {
 		path := filepath.Join(dir, name)
@@ -76,7 +79,8 @@ func runGit(t *testing.T, dir string, args ...string) {
 func buildSmall(t *testing.T, dir, output string) string {
 	t.Helper()
 	out, err := Build(t.Context(), Options{
-		Source: dir, Output: output, Platforms: []v1.Platform{amd64, arm64}, Packages: small, Plugin: smallPlugin, Progress: io.Discard,
+		Source: dir, Output: output, Platforms: []v1.Platform{amd64, arm64}, Packages: small, Progress: io.Discard,
+		Plugin: smallPlugin, PluginPlatforms: []v1.Platform{amd64, {OS: "windows", Architecture: "amd64"}},
 	})
 	if err != nil {
 		t.Fatalf("Build(...): %v", err)
@@ -159,7 +163,8 @@ func TestBuild(t *testing.T) {
 	}
 	wantFiles := []string{
 		"configuration-terdut.xpkg", "install.yaml", "kubectl-hello-linux-amd64", "kubectl-hello-linux-amd64.cdx.json",
-		"kubectl-hello-linux-arm64", "kubectl-hello-linux-arm64.cdx.json", "provenance.json", "provider-hello-linux-amd64.cdx.json", "provider-hello-linux-amd64.xpkg",
+		"kubectl-hello-windows-amd64.exe", "kubectl-hello-windows-amd64.exe.cdx.json", "provenance.json",
+		"provider-hello-linux-amd64.cdx.json", "provider-hello-linux-amd64.xpkg",
 		"provider-hello-linux-arm64.cdx.json", "provider-hello-linux-arm64.xpkg",
 	}
 	sums, listed := map[string]string{}, []string{}
@@ -196,7 +201,8 @@ func TestBuild(t *testing.T) {
 	if diff := cmp.Diff(want, s.Predicate.BuildDefinition.ExternalParameters); diff != "" {
 		t.Errorf("parameters in provenance.json: -want, +got:\n%s", diff)
 	}
-	if diff := cmp.Diff([]any{map[string]any{"uri": source, "digest": map[string]any{"gitCommit": commit.ID}}}, s.Predicate.BuildDefinition.ResolvedDependencies); diff != "" {
+	dependencies := []any{map[string]any{"uri": source, "digest": map[string]any{"gitCommit": commit.ID}}}
+	if diff := cmp.Diff(dependencies, s.Predicate.BuildDefinition.ResolvedDependencies); diff != "" {
 		t.Errorf("source in provenance.json: -want, +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(any(runtime.Version()), s.Predicate.BuildDefinition.InternalParameters["goVersion"]); diff != "" {
@@ -281,7 +287,7 @@ func TestBuildErrors(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, output := smallRepository(t), t.TempDir()
 			tc.spoil(t, dir)
-			_, err := Build(t.Context(), Options{Source: dir, Output: output, Platforms: []v1.Platform{host}, Packages: small, Plugin: smallPlugin, Progress: io.Discard})
+			_, err := Build(t.Context(), Options{Source: dir, Output: output, Platforms: []v1.Platform{host}, Packages: small, Progress: io.Discard})
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("\n%s\nBuild(...): want an error with %q, got %v", tc.reason, tc.want, err)
 			}

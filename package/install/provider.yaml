@@ -23,8 +23,27 @@ spec:
       selector: {}
       template:
         spec:
+          # The Pod meets the Pod Security Standard "restricted".
+          securityContext:
+            runAsNonRoot: true
+            seccompProfile: {type: RuntimeDefault}
           containers:
           - name: package-runtime
+            securityContext:
+              allowPrivilegeEscalation: false
+              capabilities: {drop: [ALL]}
+              readOnlyRootFilesystem: true
+            startupProbe:
+              httpGet: {path: /healthz, port: 8081}
+              periodSeconds: 2
+              failureThreshold: 150
+            livenessProbe:
+              httpGet: {path: /healthz, port: 8081}
+              timeoutSeconds: 5
+              failureThreshold: 6
+            readinessProbe:
+              httpGet: {path: /readyz, port: 8081}
+              timeoutSeconds: 5
             # 1,000 databases need about a quarter of this limit.
             resources:
               requests:
@@ -33,6 +52,9 @@ spec:
               limits:
                 memory: 512Mi
             env:
+            - name: GOMEMLIMIT
+              valueFrom:
+                resourceFieldRef: {resource: limits.memory, divisor: "1"}
             # The Pod holds the lease of the leader, so a restarted container is the leader
             # immediately.
             - name: POD_NAME

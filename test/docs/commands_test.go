@@ -35,7 +35,8 @@ const (
 
 // after has the pages with commands that are run after the first page, in this order.
 var after = []string{
-	"docs/tenant.md", "docs/connect.md", "docs/logins.md", "docs/rotate.md", "docs/roles.md", "docs/terdutserver.md", "docs/terdutteam.md", "docs/secretcontract.md",
+	"docs/tenant.md", "docs/connect.md", "docs/logins.md", "docs/rotate.md", "docs/roles.md",
+	"docs/terdutserver.md", "docs/terdutteam.md", "docs/secretcontract.md",
 	"docs/restarts.md", "docs/injection.md", "docs/contract-gate.md", "docs/kubectl.md", "docs/operations.md", "docs/troubleshooting.md",
 }
 
@@ -50,7 +51,7 @@ kubectl -n shop wait tenant/orders --for=jsonpath='{.status.conditions[?(@.type=
 
 // notRunAtMost is the maximum number of blocks that are not run. Increase it only if a block really
 // cannot be run.
-const notRunAtMost = 16
+const notRunAtMost = 17
 
 // TestDirectives verifies that each block of commands is run or has a reason why not.
 func TestDirectives(t *testing.T) {

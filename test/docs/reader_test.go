@@ -18,8 +18,8 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
-// patience is the timeout for one block of commands.
-const patience = 15 * time.Minute
+// blockTimeout is the timeout for one block of commands.
+const blockTimeout = 15 * time.Minute
 
 // A reader runs the commands of pages in a copy of the repository. It keeps files and exported
 // variables.
@@ -164,7 +164,7 @@ func TestMissingLine(t *testing.T) {
 // run runs commands until one fails. The output of the command typed, if any, is their standard
 // input.
 func (r *reader) run(ctx context.Context, commands, typed string) (output string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, blockTimeout)
 	defer cancel()
 	const exports = ".exports"
 	script := fmt.Sprintf("set -euo pipefail\n[ ! -e %[1]s ] || . ./%[1]s\n%[2]s\n(umask 077; export -p > %[1]s)\n", exports, commands)
@@ -180,7 +180,7 @@ func (r *reader) run(ctx context.Context, commands, typed string) (output string
 	c.WaitDelay = 10 * time.Second
 	err = c.Run()
 	if ctx.Err() != nil {
-		err = errors.Join(err, fmt.Errorf("timeout after %s", patience))
+		err = errors.Join(err, fmt.Errorf("timeout after %s", blockTimeout))
 	}
 	return out.String(), err
 }

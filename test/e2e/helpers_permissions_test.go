@@ -14,7 +14,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 )
 
 // everywhere is the scope of cluster-wide permissions in docs/security.md.
@@ -208,33 +207,12 @@ func samePermissions(t *testing.T, who string, table []permission, bound func() 
 	})
 }
 
-// applyRole applies a ClusterRole from docs/roles.md and binds it to a subject in a namespace.
-func applyRole(t *testing.T, name, ns string, who rbacv1.Subject) {
+// bindRole binds a ClusterRole of package/install/teams.yaml to a subject in a namespace.
+func bindRole(t *testing.T, name, ns string, who rbacv1.Subject) {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "roles.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, block := range strings.Split(string(page), "```") {
-		text, isYAML := strings.CutPrefix(block, "yaml\n")
-		role := &rbacv1.ClusterRole{}
-		if !isYAML || yaml.Unmarshal([]byte(text), role) != nil || role.Kind != "ClusterRole" || role.Name != name {
-			continue
-		}
-		if err := p.Apply(t.Context(), []byte(text)); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() {
-			if err := client.IgnoreNotFound(p.Client.Delete(context.Background(), role)); err != nil {
-				t.Error(err)
-			}
-		})
-		b := &rbacv1.RoleBinding{}
-		b.Namespace, b.Name = ns, name
-		b.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name}
-		b.Subjects = []rbacv1.Subject{who}
-		create(t, b)
-		return
-	}
-	t.Fatalf("docs/roles.md has no ClusterRole %s", name)
+	b := &rbacv1.RoleBinding{}
+	b.Namespace, b.Name = ns, name
+	b.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name}
+	b.Subjects = []rbacv1.Subject{who}
+	create(t, b)
 }

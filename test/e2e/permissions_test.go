@@ -36,7 +36,7 @@ func TestPermissions(t *testing.T) {
 	ns := namespace(t)
 	for _, role := range []string{"terdut-tenant-editor", "terdut-team-editor", "terdut-server-editor", "terdut-contract-author"} {
 		who := rbacv1.Subject{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: role + "-of-" + ns}
-		applyRole(t, role, ns, who)
+		bindRole(t, role, ns, who)
 		mayNot(t, who.Name, ns)
 	}
 }

@@ -97,7 +97,7 @@ func applicationTeam(t *testing.T, namespaces ...string) client.Client {
 	t.Helper()
 	create(t, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespaces[0], Name: "deployer"}})
 	for _, ns := range namespaces {
-		applyRole(t, "terdut-team-editor", ns, rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: namespaces[0], Name: "deployer"})
+		bindRole(t, "terdut-team-editor", ns, rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: namespaces[0], Name: "deployer"})
 	}
 	cfg, err := p.Plane.ServiceAccountConfig(t.Context(), namespaces[0], "deployer")
 	if err != nil {

@@ -20,7 +20,7 @@ const (
 // documented returns the commands of a section of docs/uninstall.md.
 func documented(t *testing.T, heading string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(now.Dir, "docs", "uninstall.md"))
+	page, err := os.ReadFile(filepath.Join(current.Dir, "docs", "uninstall.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func bash(t *testing.T, commands string) (string, error) {
 	if err := os.Symlink(kubectl, filepath.Join(path, "kubectl")); err != nil {
 		t.Fatal(err)
 	}
-	c := exec.CommandContext(t.Context(), "timeout", fmt.Sprint(patience.Seconds()), "bash", "-c", commands)
+	c := exec.CommandContext(t.Context(), "timeout", fmt.Sprint(timeout.Seconds()), "bash", "-c", commands)
 	c.Env = append(os.Environ(), "PATH="+path+":"+os.Getenv("PATH"), "KUBECONFIG="+p.Plane.Kubeconfig)
 	said, err := c.CombinedOutput()
 	return string(said), err

@@ -74,7 +74,7 @@ func objects(t *testing.T, ns string, kinds ...schema.GroupVersionKind) facts {
 	return f
 }
 
-// outside returns facts about a database, its owner with the same name, and a record. The xmin of
+// outside returns facts about a database, its owner with the same name, and a KV secret. The xmin of
 // the role's row changes with its password.
 func outside(t *testing.T, database, path string) facts {
 	t.Helper()
@@ -96,12 +96,12 @@ func outside(t *testing.T, database, path string) facts {
 	}
 	s, err := p.Plane.OpenBao.Root().Logical().ReadWithContext(t.Context(), openbao.Mount+"/metadata/"+path)
 	if err != nil {
-		t.Fatalf("cannot read metadata of record %q: %v", path, err)
+		t.Fatalf("cannot read metadata of KV secret %q: %v", path, err)
 	}
 	if s != nil {
 		versions, _ := s.Data["versions"].(map[string]any)
-		f["version of record "+path] = fmt.Sprint(s.Data["current_version"])
-		f["versions of record "+path] = fmt.Sprint(len(versions))
+		f["version of KV secret "+path] = fmt.Sprint(s.Data["current_version"])
+		f["versions of KV secret "+path] = fmt.Sprint(len(versions))
 	}
 	return f
 }

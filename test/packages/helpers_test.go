@@ -24,7 +24,7 @@ import (
 
 func eventually(t *testing.T, what string, check func(context.Context) error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	if err := p.WaitFor(ctx, what, check); err != nil {
 		t.Fatal(err)

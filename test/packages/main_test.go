@@ -1,13 +1,11 @@
 // Package packages tests upgrades, downgrades and uninstallation with Crossplane's package manager.
-// It has its own control plane, which starts with the packages of an early commit.
+// It has its own control plane, which starts with the packages of the previous version.
 //
 // Uninstallation uses the commands of docs/uninstall.md.
 package packages
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -18,36 +16,25 @@ import (
 	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
-// patience is the timeout for each condition.
-const patience = 5 * time.Minute
+// timeout limits each wait for a condition.
+const timeout = 5 * time.Minute
 
 var (
 	p *product.Product
-	// then is installed first. Now is this repository as it is. Earlier is in between, see direct.
-	then, earlier, now product.Source
+	// previous is installed first, and upgraded to current.
+	previous, current product.Source
 )
 
 func TestMain(m *testing.M) {
-	var err error
-	then, earlier, now, err = sources(context.Background())
-	switch {
-	case errors.Is(err, errNoHistory):
-		// A clone without history is not an error.
-		fmt.Fprintln(os.Stderr, "NOTHING WAS TESTED:", err)
-		os.Exit(0)
-	case err != nil:
-		fmt.Fprintln(os.Stderr, "cannot get the packages:", err)
-		os.Exit(1)
-	}
 	os.Exit(onplane.Tests{
 		Name: "packages", Started: func(started *product.Product) { p = started },
-		Options: func(string) (product.Options, error) {
+		Options: func(dir string) (_ product.Options, err error) {
+			previous, current, err = sources(context.Background(), dir)
 			return product.Options{
-				Source: &then,
-				Plane:  local.Options{Postgres: postgres.Options{TLS: true}},
-				// Both versions of the provider have these flags.
+				Source:       &previous,
+				Plane:        local.Options{Postgres: postgres.Options{TLS: true}},
 				ProviderArgs: []string{"--poll-interval=2s", "--verify-interval=10s"},
-			}, nil
+			}, err
 		},
 	}.Run(m))
 }

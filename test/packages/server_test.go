@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -19,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
-	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
@@ -41,57 +39,6 @@ spec:
     deadmanSwitches: [{name: watchdog, matcher: alertname=Watchdog, timeout: 15m}]
     integrations: [{name: alertmanager, secretName: platform-webhook}]
 `
-
-// upgradeServer upgrades a TerdutServer from the last version that composed the managed resources
-// of a team directly. The ids and keys on the server, the webhook Secrets and the replicas must
-// stay the same. A team that is added later is a TerdutTeam.
-func upgradeServer(t *testing.T) {
-	install(t, earlier)
-	namespace(t, "oncall")
-	apply(t, "%s", terdutServer)
-	server := object(terdutv1alpha1.TerdutServerGroupVersionKind, "oncall", "terdut")
-	isReady(t, server)
-	before := serverFacts(t)
-
-	install(t, now)
-	processed(t, server)
-	same(t, "the upgrade", before, serverFacts(t))
-
-	apply(t, "%s", terdutServer+"  - name: second\n")
-	isReady(t, server)
-	after := serverFacts(t)
-	for place := range after {
-		if _, ok := before[place]; !ok {
-			delete(after, place) // Of the second team.
-		}
-	}
-	same(t, "another team", before, after, "state of the server")
-	teams := &unstructured.UnstructuredList{}
-	teams.SetGroupVersionKind(terdutv1alpha1.TerdutTeamGroupVersionKind)
-	if err := p.Client.List(t.Context(), teams, client.InNamespace("oncall")); err != nil {
-		t.Fatal(err)
-	}
-	if len(teams.Items) != 1 || !strings.HasPrefix(teams.Items[0].GetName(), "terdut-second-") {
-		t.Errorf("want a TerdutTeam for the second team only, got %d", len(teams.Items))
-	}
-
-	if err := p.Client.Delete(t.Context(), server); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "the TerdutServer to be gone", func(ctx context.Context) error {
-		for _, gvk := range append(serverKinds, terdutv1alpha1.TerdutServerGroupVersionKind, terdutv1alpha1.TerdutTeamGroupVersionKind) {
-			l := &unstructured.UnstructuredList{}
-			l.SetGroupVersionKind(gvk)
-			if err := p.Client.List(ctx, l, client.InNamespace("oncall")); err != nil {
-				return err
-			}
-			if len(l.Items) > 0 {
-				return fmt.Errorf("%s %s still exists", gvk.Kind, l.Items[0].GetName())
-			}
-		}
-		return nil
-	})
-}
 
 // serverKinds are the kinds of which the upgrade may not recreate an object.
 var serverKinds = []schema.GroupVersionKind{

@@ -27,7 +27,7 @@ var definition = schema.GroupVersionKind{Group: "apiextensions.crossplane.io", V
 // again. Data must be deleted or retained as the deletion policy says, and retained data can be
 // adopted.
 func uninstall(t *testing.T, flavour product.Flavour) {
-	install(t, now)
+	install(t, current)
 	c := configs(t)
 	c.restore(t)
 	if flavour == product.FlavourClaims {
@@ -36,7 +36,7 @@ func uninstall(t *testing.T, flavour product.Flavour) {
 		if err := p.Offer(flavour); err != nil {
 			t.Fatal(err)
 		}
-		install(t, now)
+		install(t, current)
 		c.restore(t)
 	}
 	withoutConfiguration := configurationFirst
@@ -63,7 +63,7 @@ func uninstall(t *testing.T, flavour product.Flavour) {
 			nothingLeft(t)
 			l.gone(t)
 
-			install(t, now)
+			install(t, current)
 			c.restore(t)
 			l.takeOver(t, c)
 		})
@@ -140,7 +140,7 @@ func providerFirst(t *testing.T, c configured, l *tenants) {
 		return errNotYet
 	})
 	shell(t, documented(t, providerGone))
-	install(t, now)
+	install(t, current)
 	c.restore(t)
 	l.restored(t)
 	l.untouched(t)

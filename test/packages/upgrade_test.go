@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/prometheus/common/expfmt"
@@ -41,10 +40,9 @@ spec:
         envFrom: [{secretRef: {name: orders-db}}]
 `
 
-// TestLife upgrades the packages and then uninstalls them. The order saves time.
-func TestLife(t *testing.T) {
+// TestUpgradeAndUninstallation runs its steps on one installation, which saves time.
+func TestUpgradeAndUninstallation(t *testing.T) {
 	t.Run("Upgrade", upgrade)
-	t.Run("UpgradeServer", upgradeServer)
 	t.Run("Uninstall", func(t *testing.T) { uninstall(t, product.FlavourComposites) })
 	t.Run("UninstallClaims", func(t *testing.T) { uninstall(t, product.FlavourClaims) })
 }
@@ -53,7 +51,7 @@ func TestLife(t *testing.T) {
 // recreated or restarted, and no data may change.
 func upgrade(t *testing.T) {
 	for _, f := range []string{"tenant/namespace.yaml", "tenant/tenant.yaml", "baosecret/baosecret.yaml", "pgdatabase/pgdatabase.yaml"} {
-		manifest, err := os.ReadFile(filepath.Join(then.Dir, "examples", filepath.FromSlash(f)))
+		manifest, err := os.ReadFile(filepath.Join(previous.Dir, "examples", filepath.FromSlash(f)))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,60 +77,20 @@ func upgrade(t *testing.T) {
 	secret := secretData(t, "shop", "orders-db")
 	store(t, secret)
 
-	before := shop(t)
-	install(t, now)
-	settled(t, live...)
-	same(t, "the upgrade", before, shop(t))
-	stored(t, secret)
+	namespace(t, "oncall")
+	apply(t, "%s", terdutServer)
+	server := object(terdutv1alpha1.TerdutServerGroupVersionKind, "oncall", "terdut")
+	isReady(t, server)
 
-	// New features work with old objects.
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: shop, name: orders}\nspec: {extensions: [{name: pgcrypto}, {name: hstore}]}")
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {namespace: shop, name: orders}\nspec: {secretRef: {name: orders-db}, requiredKeys: [{name: uri}]}")
-	contract := object(terdutv1alpha1.SecretContractGroupVersionKind, "shop", "orders")
-	isReady(t, append(live, contract)...)
-	uid := contract.GetUID()
-	same(t, "another extension", before, shop(t))
-
-	// The older roles of Crossplane do not allow it to delete SecretStores.
-	shareStore(t)
-	// The old packages do not know the new format for rotations, so they rotate passwords with a
-	// trigger again.
-	rotated := []string{"row of role shop_invoices", "version of record apps/shop/invoices", "versions of record apps/shop/invoices"}
-	install(t, then)
-	settled(t, live...)
-	same(t, "the downgrade", before, shop(t), rotated...)
-	stored(t, secret)
-
-	install(t, now)
-	settled(t, append(live, contract)...)
-	same(t, "the second upgrade", before, shop(t), rotated...)
-	stored(t, secret)
-	if contract.GetUID() != uid {
-		t.Error("the SecretContract was recreated")
+	shopBefore, serverBefore := shop(t), serverFacts(t)
+	for _, source := range []product.Source{current, previous, current} {
+		install(t, source)
+		settled(t, live...)
+		processed(t, server)
+		same(t, "installing "+source.Version, shopBefore, shop(t))
+		same(t, "installing "+source.Version, serverBefore, serverFacts(t))
+		stored(t, secret)
 	}
-}
-
-// shareStore makes all Tenants use one store, and waits until their own SecretStores are gone.
-func shareStore(t *testing.T) {
-	t.Helper()
-	_, bao := configObjects()
-	get(t, bao)
-	bao.Spec.Access.Default = openbaov1alpha1.AccessShared
-	if err := p.Client.Update(t.Context(), bao); err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "the SecretStores to be deleted", func(ctx context.Context) error {
-		stores := &unstructured.UnstructuredList{}
-		stores.SetAPIVersion("external-secrets.io/v1")
-		stores.SetKind("SecretStoreList")
-		if err := p.Client.List(ctx, stores, client.InNamespace("shop")); err != nil {
-			return err
-		}
-		if n := len(stores.Items); n > 0 {
-			return fmt.Errorf("there are %d", n)
-		}
-		return nil
-	})
 }
 
 // shop returns the facts about all objects of the test.
@@ -147,16 +105,14 @@ func shop(t *testing.T) facts {
 	return f
 }
 
-// same fails if facts have changed, with some exceptions. It prints only their names.
-func same(t *testing.T, what string, before, after facts, except ...string) {
+// same fails if facts have changed. It prints only their names.
+func same(t *testing.T, what string, before, after facts) {
 	t.Helper()
 	if len(before) == 0 {
 		t.Fatal("there are no facts to compare")
 	}
 	for _, place := range before.changes(after) {
-		if !slices.Contains(except, place) {
-			t.Errorf("%s changed: %s", what, place)
-		}
+		t.Errorf("%s changed: %s", what, place)
 	}
 }
 

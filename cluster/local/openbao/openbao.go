@@ -174,7 +174,7 @@ func (s *Server) Unseal(ctx context.Context) error {
 func (s *Server) Stop() { s.process.Stop(stopGrace) }
 
 // CreateNamespaceRole creates the role of docs/install.md with which ExternalSecrets read the
-// records of their own namespace. The policy is that of package/install.
+// KV secrets of their own namespace. The policy is that of package/install.
 func (s *Server) CreateNamespaceRole(ctx context.Context, authPath, role, policy string) error {
 	auth, err := s.root.Logical().ReadWithContext(ctx, "sys/auth/"+authPath)
 	if err != nil {

@@ -195,7 +195,8 @@ func (s *Server) initialise(ctx context.Context) error {
 	tmp := s.dataDir() + ".new"
 	pwfile := filepath.Join(s.Options.Dir, "initdb-password")
 	defer os.Remove(pwfile) // Only initdb needs it.
-	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o700), os.WriteFile(pwfile, []byte(s.Password), 0o600), s.user.own(tmp), s.user.own(pwfile)); err != nil {
+	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o700),
+		os.WriteFile(pwfile, []byte(s.Password), 0o600), s.user.own(tmp), s.user.own(pwfile)); err != nil {
 		return fmt.Errorf("cannot prepare data folder: %w", err)
 	}
 	p, err := process.Start(s.spec("initdb", "-D", tmp, "-U", s.Superuser, "--pwfile", pwfile, "-A", "scram-sha-256", "-E", "UTF8", "--locale=C", "--no-sync"))

@@ -19,7 +19,7 @@ import (
 )
 
 // StartTimeout ends starts that hang. It is long, because a slow, busy machine needs minutes for each
-// part. Wait reports a process that ends during its start at once.
+// component. Wait reports a process that ends during its start at once.
 const StartTimeout = 15 * time.Minute
 
 const (

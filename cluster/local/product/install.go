@@ -69,7 +69,11 @@ func (p *Product) Install(ctx context.Context, s Source) error {
 
 // push builds the packages of a source, pushes them to the registry and returns their references.
 func (p *Product) push(ctx context.Context, s Source) (map[string]string, error) {
-	refs, err := p.registry.PushAll(ctx, images.Local(s.Dir), s.Version, s.Packages)
+	b := images.Local(s.Dir)
+	if s.Version != Version { // Crossplane upgrades a package only if its digest changes.
+		b.Version, b.Cache = s.Version, filepath.Join(b.Cache, s.Version)
+	}
+	refs, err := p.registry.PushAll(ctx, b, s.Version, s.Packages)
 	if err == nil {
 		p.report("packages are built and pushed as %s", s.Version)
 	}
@@ -79,13 +83,8 @@ func (p *Product) push(ctx context.Context, s Source) (map[string]string, error)
 func (p *Product) install(ctx context.Context, s Source, refs map[string]string) error {
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
-	// The first versions have only one file for Crossplane.
-	roles, err := filepath.Glob(filepath.Join(s.Dir, "package", "install", "crossplane*.yaml"))
-	if err != nil {
-		return fmt.Errorf("cannot list manifests: %w", err)
-	}
-	for _, f := range append(roles, filepath.Join(s.Dir, "package", "install", "provider.yaml")) {
-		documents, err := os.ReadFile(f)
+	for _, f := range []string{"crossplane.yaml", "crossplane-terdutserver.yaml", "provider.yaml", "teams.yaml"} {
+		documents, err := os.ReadFile(filepath.Join(s.Dir, "package", "install", f))
 		if err != nil {
 			return fmt.Errorf("cannot read manifest: %w", err)
 		}

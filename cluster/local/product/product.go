@@ -1,6 +1,6 @@
 // Package product runs the whole product on a local control plane. It builds the packages of this
 // repository, installs them from a local registry, and configures the provider to use the
-// PostgreSQL and OpenBao servers of the plane, as an administrator does.
+// PostgreSQL and OpenBao servers of the control plane, as an administrator does.
 package product
 
 import (
@@ -66,7 +66,7 @@ type Options struct {
 	Flavour Flavour
 	// Source of the packages. The default is this repository.
 	Source *Source
-	// Bare installs nothing: the plane is a cluster with Crossplane and External Secrets, and Registry
+	// Bare installs nothing: the control plane is a cluster with Crossplane and External Secrets, and Registry
 	// has the packages.
 	Bare bool
 }
@@ -132,7 +132,7 @@ func (p *Product) start(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		// Layers are named by their digest, so all planes can share the folder.
+		// Layers are named by their digest, so all control planes can share the folder.
 		if p.registry, err = packages.Start(filepath.Join(cache, "registry")); err != nil {
 			return err
 		}

@@ -79,7 +79,7 @@ func Start(ctx context.Context, o Options) (*Servers, error) {
 		Metrics: server.Options{BindAddress: "0"},
 		Cache:   cache.Options{ByObject: map[client.Object]cache.ByObject{&corev1.Pod{}: {Label: selector}}},
 		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}},
-		// One process can have several planes, with controllers of the same name.
+		// One process can have several control planes, with controllers of the same name.
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
 	})
 	if err != nil {

@@ -92,7 +92,9 @@ func TestServers(t *testing.T) {
 	}
 	wantStatus("http://oncall.ops.svc:8080", http.StatusBadGateway)
 
-	if err := kube.Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "config"}, Data: map[string]string{"key": "value"}}); err != nil {
+	if err := kube.Create(ctx, &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "config"}, Data: map[string]string{"key": "value"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	if err := process.Poll(ctx, func(context.Context) error {

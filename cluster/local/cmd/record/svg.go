@@ -43,7 +43,8 @@ type line struct {
 
 // The font is one of the reader's machine, so textLength gives it the same width everywhere. Without
 // animations, all lines are visible.
-var svg = template.Must(template.New("").Parse(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {{.Width}} {{.Height}}" width="{{.Width}}" height="{{.Height}}" role="img">
+var svg = template.Must(template.New("").Parse(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {{.Width}} {{.Height}}"
+ width="{{.Width}}" height="{{.Height}}" role="img">
 <title>{{.Title}}</title>
 <style>
 text { font: 14px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; white-space: pre; fill: #c9d1d9 }
@@ -55,8 +56,10 @@ text { font: 14px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 @media (prefers-reduced-motion: reduce) { .line, .cover { animation: none } }
 </style>
 <rect width="100%" height="100%" rx="8" fill="#161b22"/>
-{{range .Lines}}{{if .Chars}}<text class="line {{.Class}}" x="{{$.Margin}}" y="{{.Y}}" textLength="{{printf "%.1f" .Width}}" xml:space="preserve" style="animation-delay:{{printf "%.2f" .At}}s">{{.Text}}</text>
-{{end}}{{if .Takes}}<rect class="cover" x="{{$.Margin}}" y="{{.Top}}" width="{{printf "%.1f" .Width}}" height="{{$.LineHeight}}" style="animation-delay:{{printf "%.2f" .At}}s;animation-duration:{{printf "%.2f" .Takes}}s;animation-timing-function:steps({{.Chars}})"/>
+{{range .Lines}}{{if .Chars}}<text class="line {{.Class}}" x="{{$.Margin}}" y="{{.Y}}" textLength="{{printf "%.1f" .Width}}"
+ xml:space="preserve" style="animation-delay:{{printf "%.2f" .At}}s">{{.Text}}</text>
+{{end}}{{if .Takes}}<rect class="cover" x="{{$.Margin}}" y="{{.Top}}" width="{{printf "%.1f" .Width}}" height="{{$.LineHeight}}"
+ style="animation-delay:{{printf "%.2f" .At}}s;animation-duration:{{printf "%.2f" .Takes}}s;animation-timing-function:steps({{.Chars}})"/>
 {{end}}{{end}}<rect x=".5" y=".5" width="{{.InnerWidth}}" height="{{.InnerHeight}}" rx="8" fill="none" stroke="#6e7681"/>
 </svg>
 `))

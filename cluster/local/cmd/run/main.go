@@ -99,7 +99,10 @@ func (c *cli) examples(ctx context.Context, p *product.Product) (map[string]*obj
 		wait  []example
 	}{
 		{files: []string{"tenant/namespace.yaml", "tenant/own-access.yaml", "tenant/tenant.yaml"}, wait: []example{ownAccess, tenant}},
-		{files: []string{"secretcontract/secretcontract.yaml", "secretcontract/violated.yaml", "secretcontract/provisioned.yaml"}, wait: []example{secretContract, provisionedContract}},
+		{
+			files: []string{"secretcontract/secretcontract.yaml", "secretcontract/violated.yaml", "secretcontract/provisioned.yaml"},
+			wait:  []example{secretContract, provisionedContract},
+		},
 		{
 			files: []string{"terdutserver/namespace.yaml", "terdutserver/tenant.yaml", "terdutserver/terdutserver.yaml", "terdutteam/terdutteam.yaml"},
 			wait:  []example{terdutServer, terdutTeam},

@@ -1,4 +1,4 @@
-// Command release builds the files of a release. It publishes nothing.
+// Command release builds the files of a release. With --deploy it also installs them in a cluster.
 package main
 
 import (
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 
 	"github.com/alecthomas/kong"
 
@@ -17,21 +18,24 @@ import (
 
 // CLI has the flags of this program.
 type CLI struct {
-	Source    string   `default:"."                       help:"Root of the repository. The release is built from the commit that is checked out." type:"existingdir"`
-	Output    string   `default:"_output/release"         help:"Folder for the release, which has its own folder named by the version." short:"o" type:"path"`
-	Platforms []string `default:"linux/amd64,linux/arm64" help:"Platforms to build for."`
-	Registry  string   `default:"${registry}"             help:"Host and path from which clusters pull the packages. It changes only the install manifests."`
+	Source          string   `default:"." help:"Root of the repository. The release is built from the commit that is checked out." type:"existingdir"`
+	Output          string   `default:"_output/release" help:"Folder for the release, which has its own folder named by the version." short:"o" type:"path"`
+	Platforms       []string `default:"linux/amd64,linux/arm64" help:"Platforms of the packages."`
+	PluginPlatforms []string `default:"linux/amd64,linux/arm64,darwin/amd64,darwin/arm64,windows/amd64" help:"Platforms of the kubectl plugin."`
+	Registry        string   `default:"${registry}" help:"Host and path from which clusters pull the packages."`
+	Deploy          bool     `help:"Build for kubectl's current cluster, push to the registry, and apply the install manifest."`
+	Manifest        string   `default:"install.yaml" enum:"install.yaml,install-databases.yaml,install-claims.yaml" help:"Install manifest for --deploy."`
 }
 
 // Run builds the release.
 func (c *CLI) Run(ctx context.Context) error {
-	o := release.Options{Source: c.Source, Output: c.Output, Registry: c.Registry, Packages: images.Packages(), Plugin: images.Plugin(), Progress: os.Stdout}
-	for _, s := range c.Platforms {
-		platform, err := v1.ParsePlatform(s)
-		if err != nil {
-			return fmt.Errorf("cannot parse platform %q: %w", s, err)
-		}
-		o.Platforms = append(o.Platforms, *platform)
+	o := release.Options{
+		Source: c.Source, Output: c.Output, Registry: c.Registry, Progress: os.Stdout,
+		Packages: images.Packages(), Platforms: platforms(c.Platforms),
+		Plugin: images.Plugin(), PluginPlatforms: platforms(c.PluginPlatforms),
+	}
+	if c.Deploy {
+		return release.Deploy(ctx, o, c.Manifest)
 	}
 	dir, err := release.Build(ctx, o)
 	if err != nil {
@@ -41,12 +45,21 @@ func (c *CLI) Run(ctx context.Context) error {
 	return nil
 }
 
+// platforms converts names such as linux/amd64. The build reports invalid ones.
+func platforms(names []string) []v1.Platform {
+	out := make([]v1.Platform, len(names))
+	for i, name := range names {
+		out[i].OS, out[i].Architecture, _ = strings.Cut(name, "/")
+	}
+	return out
+}
+
 func main() {
 	// After an interrupt, the build removes its temporary files.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	k := kong.Parse(&CLI{},
-		kong.Description("Builds the packages, bills of materials, install manifests, provenance and checksums of a release. It publishes nothing."),
+		kong.Description("Builds the packages, bills of materials, install manifests, provenance and checksums of a release."),
 		kong.Vars{"registry": images.Repository},
 		kong.BindTo(ctx, (*context.Context)(nil)))
 	k.FatalIfErrorf(k.Run())

@@ -53,7 +53,7 @@ func (c configured) restore(t *testing.T) {
 }
 
 // write creates or updates the provider configs, with adoptions.
-func (c configured) write(t *testing.T, databases []postgresqlv1alpha1.Adoption, records []openbaov1alpha1.Adoption) {
+func (c configured) write(t *testing.T, databases []postgresqlv1alpha1.Adoption, secrets []openbaov1alpha1.Adoption) {
 	t.Helper()
 	eventually(t, "provider configs to be healthy", func(ctx context.Context) error {
 		pg, bao := configObjects()
@@ -66,7 +66,7 @@ func (c configured) write(t *testing.T, databases []postgresqlv1alpha1.Adoption,
 				return fmt.Errorf("%T is being deleted", o)
 			}
 			pg.Spec, bao.Spec = c.pg, c.bao
-			pg.Spec.Adoptions, bao.Spec.Adoptions = databases, records
+			pg.Spec.Adoptions, bao.Spec.Adoptions = databases, secrets
 			if err == nil {
 				err = p.Client.Update(ctx, o)
 			} else {
@@ -94,7 +94,7 @@ type tenants struct {
 	uid    types.UID
 	// access has the OpenBao paths of the policy and the role of Tenant leave.
 	access []string
-	// had has the facts about both databases and records when the Tenants were Ready.
+	// had has the facts about both databases and KV secrets when the Tenants were Ready.
 	had map[string]facts
 }
 
@@ -104,7 +104,8 @@ func createTenants(t *testing.T, ns string) *tenants {
 	namespace(t, ns)
 	l := &tenants{ns: ns, stay: tenant(ns, "stay"), leave: tenant(ns, "leave"), had: map[string]facts{}}
 	applyTenant(t, ns, "stay", "Retain")
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: leave}\nspec: {deletionPolicy: Delete, access: {kubernetes: {}}}", ns)
+	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: leave}\n"+
+		"spec: {deletionPolicy: Delete, access: {kubernetes: {}}}", ns)
 	apply(t, shelf, ns)
 	isReady(t, l.stay, l.leave)
 	l.access = accessOf(t, ns)

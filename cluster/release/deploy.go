@@ -1,0 +1,72 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+)
+
+// Deploy builds a release for the nodes of kubectl's current cluster, pushes its packages to the registry,
+// and applies one of its install manifests. It builds the plugin for this machine. The registry login is
+// that of "docker login".
+func Deploy(ctx context.Context, o Options, manifest string) error {
+	cluster, err := kubectl(ctx, "config", "current-context")
+	if err != nil {
+		return err
+	}
+	o.report("Deploying to the context %s", cluster)
+	nodes, err := kubectl(ctx, "get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.architecture}")
+	if err != nil {
+		return err
+	}
+	o.Platforms, o.PluginPlatforms = nil, []v1.Platform{{OS: runtime.GOOS, Architecture: runtime.GOARCH}}
+	for _, architecture := range slices.Compact(slices.Sorted(strings.FieldsSeq(nodes))) {
+		o.Platforms = append(o.Platforms, v1.Platform{OS: "linux", Architecture: architecture})
+	}
+	dir, err := Build(ctx, o)
+	if err != nil {
+		return err
+	}
+	for _, p := range o.Packages {
+		tag, err := name.NewTag(strings.TrimSuffix(o.Registry, "/") + "/" + p.Name + ":" + filepath.Base(dir))
+		if err != nil {
+			return fmt.Errorf("cannot name package %q: %w", p.Name, err)
+		}
+		a, err := o.artifact(dir, p)
+		if err != nil {
+			return fmt.Errorf("cannot read package %q: %w", p.Name, err)
+		}
+		if err := remote.Push(tag, a, remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)); err != nil {
+			return fmt.Errorf("cannot push %s: %w", tag, err)
+		}
+		o.report("Pushed %s", tag)
+	}
+	// The user may have changed the current context during the build.
+	applied, err := kubectl(ctx, "--context="+cluster, "apply", "--filename="+filepath.Join(dir, manifest))
+	if err != nil {
+		return err
+	}
+	o.report("%s\n\nNext: copy %s to your PATH as kubectl-terdut, and run kubectl terdut setup.", applied, filepath.Join(dir, o.pluginName(o.PluginPlatforms[0])))
+	return nil
+}
+
+func kubectl(ctx context.Context, args ...string) (string, error) {
+	var stderr strings.Builder
+	cmd := exec.CommandContext(ctx, "kubectl", args...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("cannot run kubectl %s: %w: %s", strings.Join(args, " "), err, stderr.String())
+	}
+	return strings.TrimSpace(string(out)), nil
+}
