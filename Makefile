@@ -12,7 +12,7 @@ export GOFLAGS := -trimpath -buildvcs=false
 
 .PHONY: run
 run: ## Start everything locally and apply the examples; Ctrl-C stops it
-	@echo "Preparing the local control plane. The first time, this builds Kubernetes, Crossplane and a stand-in for OpenBao, which takes 10 to 20 minutes."
+	@echo "Preparing the local control plane. The first time takes minutes: about half as long if micromamba is installed."
 	@$(GO) run ./cluster/local/cmd/prepare
 	@$(GO) run ./cluster/local/cmd/run $(ARGS)
 
@@ -25,9 +25,13 @@ test: ## Run the unit, integration and end-to-end tests
 test-all: ## Run all tests, which takes about an hour
 	@./hack/test all
 
-.PHONY: test-turn
-test-turn: ## Run one of the long groups, in turn with the number of commits
-	@./hack/test turn
+.PHONY: test-cluster
+test-cluster: ## Test with real Pods: on a node of its own (root, Linux), or with CONTEXT=name REGISTRY=host/path
+	@./test/cluster/run $(if $(filter command line,$(origin CONTEXT)),'$(CONTEXT)' '$(REGISTRY)')
+
+.PHONY: deploy
+deploy: ## Build this commit, push it to REGISTRY=host/path, and install it in kubectl's current cluster
+	$(GO) run ./cluster/release/cmd/release --deploy --registry=$(or $(REGISTRY),$(error set REGISTRY=host/path)) $(ARGS)
 
 .PHONY: unit
 unit: ## Run the tests that need no server
@@ -56,7 +60,7 @@ generate: ## Regenerate all generated code
 	$(GO) generate ./apis/...
 
 .PHONY: check
-check: ## Check format, vet, lint, go.mod and generated files
+check: ## Check lint, go.mod, generated files, and builds for macOS and Windows
 	./hack/check
 
 .PHONY: package
@@ -69,4 +73,4 @@ release: ## Build a release in _output/release/VERSION; REGISTRY=host/path if cl
 
 .PHONY: help
 help: ## Show this help
-	@awk 'BEGIN {FS = ":.*## "} /^##@/ {printf "\n%s\n", substr($$0, 5)} /^[a-z-]+:.*## / {printf "  %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^##@/ {printf "\n%s\n", substr($$0, 5)} /^[a-z-]+:.*## / {printf "  %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)

@@ -1,4 +1,4 @@
-# Runs .ci/run on GitHub. It uses no actions of others, because their tags can be moved to other code.
+# Runs all checks and tests. It uses no actions of others, because their tags can be moved to other code.
 name: ci
 on:
   push: {branches: [main]}
@@ -8,12 +8,28 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  ci:
+  test:
+    name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+        - make check
+        - make test
+        - hack/test race
+        - hack/test disruptions
+        - hack/test claims
+        - hack/test packages
+        - hack/test rbac
+        - hack/test faults
+        - hack/test docs
+        - hack/test local
+        - hack/test release
+        - test/cluster/kind # with the released charts of Crossplane, External Secrets and OpenBao
     steps:
-    # Fetch the whole history, because a test upgrades from packages of an early commit, and the tags,
-    # because the schemas are compared with the last release.
+    # The schema check and the upgrade test need the last tag.
     - name: Fetch the commit
       env:
         TOKEN: ${{ github.token }}
@@ -23,8 +39,11 @@ jobs:
         git remote add origin "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
         git -c http.extraheader="AUTHORIZATION: basic $(printf 'x-access-token:%s' "$TOKEN" | base64 -w0)" fetch -q --tags origin "$REF"
         git checkout -q FETCH_HEAD
-    - name: Check and test
+    - name: Install promtool
+      if: matrix.command == 'hack/test release'
+      run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends promtool
+    - name: Run
       env:
         # The go command downloads the version in go.mod.
         GOTOOLCHAIN: auto
-      run: .ci/run
+      run: ${{ matrix.command }}

@@ -1,0 +1,202 @@
+//go:build cluster
+
+// Package cluster tests the product in a cluster with real Pods. The tests use what a user has: make
+// deploy, kubectl and the plugin. They judge by what applications experience. Run make test-cluster.
+package cluster
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// Beginnings of commands.
+const (
+	packagePods = `kubectl -n crossplane-system get pods -l pkg.crossplane.io/revision`
+	// inDatabasePod runs a program in the Pod of PostgreSQL. There, psql logs in as the superuser.
+	inDatabasePod = `kubectl -n databases exec -i postgresql-0 -- `
+)
+
+// TestInstallation follows one installation from the quick start to its removal. Each step needs the
+// previous ones.
+func TestInstallation(t *testing.T) {
+	setUp(t)
+	for _, step := range []struct {
+		name string
+		run  func(*testing.T)
+	}{
+		{"PodsStartInRestrictedNamespace", podsStart},
+		{"QuickStartEndsWithClientThatLogsIn", quickStart},
+		{"RotationRestartsWorkloadsWithoutFailedLogin", rotation},
+		{"OnCallServerHasTeamOfAnotherNamespace", onCall},
+		{"CreationSurvivesDeletedProviderPod", providerDeleted},
+		{"UpgradeKeepsSecretsAndApplications", upgrade},
+		{"UninstallationKeepsOnlyRetainedData", uninstall},
+	} {
+		if !t.Run(step.name, func(t *testing.T) { step.run(t); expectNoCrash(t) }) {
+			state, _ := try(t.Context(), `set +e; kubectl get pods,pkg -A; kubectl terdut explain -A; kubectl events -A --types=Warning | tail -30`)
+			t.Fatal("the state of the cluster:\n", state)
+		}
+	}
+}
+
+// deploy installs a new build, and waits until only its four Pods run.
+func deploy(t *testing.T) {
+	t.Helper()
+	sh(t, `rm -rf _output
+		git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit -q --no-verify --allow-empty -m Build
+		make deploy REGISTRY="$TERDUT_REGISTRY"
+		cp _output/release/*/kubectl-terdut-$(go env GOOS)-$(go env GOARCH) "$WORK/bin/kubectl-terdut"`)
+	eventually(t, `v=$(ls _output/release)
+		test "$(`+packagePods+` -o jsonpath='{..containers[*].image}' | sed 's/[^ ]*://g')" = "$v $v $v $v"
+		kubectl -n crossplane-system wait pods --all --for=condition=Ready --timeout=0
+		kubectl wait pkg --all --for=condition=Healthy --timeout=0`)
+}
+
+// createTenants creates Tenants in the namespace shop, as its team.
+func createTenants(t *testing.T, deletionPolicy string, names ...string) {
+	t.Helper()
+	manifests := ""
+	for _, name := range names {
+		manifests += fmt.Sprintf("---\napiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {name: %s}\nspec: {deletionPolicy: %s}\n",
+			name, deletionPolicy)
+	}
+	sh(t, "kubectl --as=shop-team -n shop apply -f - <<EOF\n"+manifests+"EOF")
+}
+
+// secretValue returns a command that prints a key of a Secret in the namespace shop.
+func secretValue(name, key string) string {
+	return fmt.Sprintf(`kubectl -n shop get secret %s -o go-template='{{.data.%s | base64decode}}'`, name, key)
+}
+
+// psqlWithURI returns a command that logs in with the URI on its standard input, and runs a statement.
+func psqlWithURI(statement string) string {
+	return inDatabasePod + `sh -c 'PGSSLROOTCERT=/secret/tls.crt psql "$(cat)" -Atqc "` + statement + `"'`
+}
+
+// expectLogin waits until a Tenant is Ready. Then the first login with its Secret must succeed.
+func expectLogin(t *testing.T, tenant string) {
+	t.Helper()
+	sh(t, `kubectl -n shop wait --for=condition=Ready --timeout=5m tenant/`+tenant)
+	expect(t, secretValue(tenant+"-db", "uri")+" | "+psqlWithURI("SELECT current_database()"), "shop_"+tenant)
+}
+
+func podsStart(t *testing.T) {
+	deploy(t)
+	expect(t, packagePods+` -o jsonpath='{..containers[*].securityContext.readOnlyRootFilesystem}'`, "true true true true")
+	expect(t, packagePods+` -o jsonpath='{..qosClass}'`, "Burstable Burstable Burstable Burstable")
+	// The example's NetworkPolicies must select all four Pods, also where the network does not enforce them.
+	expect(t, `kubectl -n crossplane-system describe networkpolicies | sed -n 's/^  PodSelector: *//p' |
+		while read -r selector; do kubectl -n crossplane-system get pods -l "$selector" -o name; done | grep -c .`, "4")
+}
+
+func quickStart(t *testing.T) {
+	sh(t, `kubectl terdut setup --postgres-host=postgresql.databases.svc --postgres-port=5432 --openbao-address=http://openbao.openbao.svc:8200`)
+	sh(t, documented(t, "docs/getting-started.md", "3. Create a database"))
+	expectLogin(t, "orders")
+	sh(t, documented(t, "docs/connect.md", "A complete Deployment"))
+	eventually(t, `kubectl -n shop logs deployment/orders-client | grep '^shop_orders|'`)
+}
+
+func rotation(t *testing.T) {
+	createTenants(t, "Delete", "carts")
+	expectLogin(t, "carts")
+	sh(t, `sed 's/KIND/Deployment/; s/NAME/web/' test/cluster/testdata/application.yaml | kubectl apply -f -
+		sed 's/KIND/StatefulSet/; s/NAME/worker/' test/cluster/testdata/application.yaml | kubectl apply -f -
+		kubectl -n shop apply -f package/install/provider-restarts.yaml
+		kubectl --as=shop-team apply -f test/cluster/testdata/contract.yaml
+		uid=$(kubectl -n shop get secretcontract carts -o jsonpath='{.metadata.uid}')
+		kubectl -n shop annotate deployment/web statefulset/worker terdut.ryuvia.com/approved-contract-uid=$uid
+		kubectl -n shop rollout status deployment/web statefulset/worker --timeout=5m
+		kubectl -n shop wait secretcontract/carts --for=condition=WorkloadsCurrent --timeout=5m`)
+
+	// The logs of the first Pods are deleted with them, so they are read until these Pods end.
+	const logs = `kubectl -n shop logs --tail=-1 -l 'app in (web, worker)'`
+	previous := sh(t, secretValue("carts-db", "username"))
+	sh(t, secretValue("carts-db", "uri")+` >"$WORK/previous"
+		(`+logs+` --follow; echo ended) >"$WORK/first.log" 2>&1 &`)
+	eventually(t, `grep -x `+previous+` "$WORK/first.log"`)
+
+	sh(t, `kubectl --as=shop-team -n shop patch tenant carts --type=merge -p '{"spec":{"rotation":{"trigger":"first","overlap":"60s"}}}'`)
+	eventually(t, `grep -x ended "$WORK/first.log"`)
+	eventually(t, `(`+psqlWithURI("SELECT 1")+` <"$WORK/previous" 2>&1 || true) | grep FATAL`)
+
+	// Both applications log in after the previous login has ended.
+	since, current := sh(t, inDatabasePod+`date -u +%FT%TZ`), sh(t, secretValue("carts-db", "username"))
+	eventually(t, `for w in deployment/web statefulset/worker; do kubectl -n shop logs $w --since-time=`+since+` | grep -x `+current+`; done`)
+	all := sh(t, `cat "$WORK/first.log"; `+logs)
+	if strings.Contains(all, "login failed") {
+		t.Errorf("logins failed:\n%s", all)
+	}
+	t.Logf("%d logins", strings.Count(all, "shop_carts"))
+	// One restart makes the second revision of each workload.
+	expect(t, `kubectl -n shop get replicasets,controllerrevisions -l 'app in (web, worker)' -o name | grep -c .`, "4")
+}
+
+func onCall(t *testing.T) {
+	pushStandIn(t)
+	sh(t, `kubectl --as=oncall-team apply -f examples/terdutserver/tenant.yaml
+		kubectl patch --local -f examples/terdutserver/terdutserver.yaml --type=merge -o yaml -p "spec:
+  image: {repository: '$TERDUT_REGISTRY/terdut-server', tag: test}
+  networking: {servicePort: 80}" | kubectl --as=oncall-team apply -f -
+		kubectl --as=shop-team apply -f examples/terdutteam/terdutteam.yaml
+		kubectl wait terdutservers,terdutteams -A --all --for=condition=Ready --timeout=5m`)
+	sendAlert(t)
+}
+
+// sendAlert sends an alert to the webhook of the team shop, through the Service of the server.
+func sendAlert(t *testing.T) {
+	t.Helper()
+	sh(t, `path=$(`+secretValue("shop-webhook", "url")+` | cut -d/ -f4-)
+		echo '{"alerts": [{"status": "firing", "labels": {"alertname": "Test"}}]}' |
+		kubectl create --raw "/api/v1/namespaces/oncall/services/terdut:80/proxy/$path" -f -`)
+}
+
+func providerDeleted(t *testing.T) {
+	// CREATE DATABASE waits for this lock. So the provider is in the middle of a creation when its Pod is deleted.
+	sh(t, inDatabasePod+`psql -c "COMMENT ON DATABASE template0 IS ''; COMMENT ON DATABASE template1 IS ''; SELECT pg_sleep(600)" >/dev/null 2>&1 &`)
+	eventually(t, inDatabasePod+`psql -Atc 'SELECT wait_event FROM pg_stat_activity' | grep PgSleep`)
+	tenants := []string{"burst1", "burst2", "burst3"}
+	createTenants(t, "Delete", tenants...)
+	eventually(t, inDatabasePod+`psql -Atc "SELECT query FROM pg_stat_activity WHERE wait_event_type = 'Lock'" | grep '^CREATE DATABASE'`)
+	sh(t, `kubectl -n crossplane-system delete pod -l pkg.crossplane.io/provider --now`)
+	sh(t, inDatabasePod+`psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"`)
+
+	for _, name := range tenants {
+		expectLogin(t, name)
+	}
+	expect(t, inDatabasePod+`psql -Atc "SELECT count(*) FROM pg_database WHERE datname ~ 'burst'" -c "SELECT count(*) FROM pg_roles WHERE rolname ~ 'burst'"`,
+		"3\n3")
+}
+
+func upgrade(t *testing.T) {
+	const state = `for ns in shop oncall; do
+		kubectl -n $ns get pods -o jsonpath='{..metadata.uid} {..restartCount}'
+		kubectl -n $ns get secrets -o jsonpath='{..metadata.uid} {..data}'
+	done`
+	before := sh(t, state)
+	deploy(t)
+	createTenants(t, "Delete", "upgraded")
+	expectLogin(t, "upgraded")
+	sh(t, `kubectl -n shop delete tenant upgraded --cascade=foreground --timeout=5m
+		kubectl -n shop wait secret/upgraded-db --for=delete --timeout=5m
+		kubectl wait tenants,secretcontracts,terdutservers,terdutteams -A --all --for=condition=Ready --timeout=5m`)
+	if sh(t, state) != before {
+		t.Error("the upgrade changed a Secret or restarted an application") // The state contains passwords.
+	}
+	expect(t, `kubectl -n shop logs --tail=-1 -l 'app in (web, worker)' | sed -n '/login failed/p'`, "")
+	sendAlert(t)
+}
+
+func uninstall(t *testing.T) {
+	sh(t, secretValue("orders-db", "uri")+` >"$WORK/orders"`)
+	sh(t, psqlWithURI("CREATE TABLE kept AS SELECT 42")+` <"$WORK/orders"`)
+
+	sh(t, `kubectl() { command kubectl "$@" --timeout=5m; }`+"\n"+documented(t, "docs/uninstall.md", "In order"))
+	sh(t, `kubectl delete --ignore-not-found -f _output/release/*/install.yaml`)
+	eventually(t, `all=$(kubectl get crds,clusterroles,validatingadmissionpolicies,pods -A -o name); ! grep -e terdut -e ryuvia <<<"$all"`)
+
+	expect(t, psqlWithURI("TABLE kept")+` <"$WORK/orders"`, "42")
+	expect(t, inDatabasePod+`psql -Atc "SELECT datname FROM pg_database WHERE datname ~ '^shop'" -c "SELECT rolname FROM pg_roles WHERE rolname ~ '^shop'"`,
+		"shop_orders\nshop_orders")
+}
