@@ -141,6 +141,7 @@ func wantDatabase(mods ...mod) *structpb.Struct {
 				"extensions":           []any{map[string]any{"name": "pgcrypto", "schema": "public"}},
 				"deletionPolicy":       "Retain",
 				"terminateConnections": true,
+				"restrictNames":        true,
 				"loginCheck": map[string]any{
 					"secretRef": map[string]any{"name": "orders-db", "usernameKey": "username", "passwordKey": "password"},
 				},

@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -141,7 +142,7 @@ func (p *Postgres) CheckCopy(ctx context.Context, mg resource.ModernManaged) err
 	if err != nil {
 		return nil // The managed resource itself reports this.
 	}
-	if err := i.CheckCopy(ctx); postgresql.IsRestoredCopy(err) {
+	if err := i.CheckCopy(ctx); errors.Is(err, postgresql.ErrRestoredCopy) {
 		return err
 	}
 	return nil

@@ -334,6 +334,11 @@ spec:
                       rule: '!has(oldSelf.secondLogin) || has(self.secondLogin)'
                     - message: owner.secondLogin.name must differ from owner.name
                       rule: '!has(self.secondLogin) || self.secondLogin.name != self.name'
+                  restrictNames:
+                    description: |-
+                      RestrictNames allows only new names of the database and its roles that no other namespace can
+                      have, such as shop_orders in namespace shop. Set it in compositions whose users choose the names.
+                    type: boolean
                   template:
                     default: template0
                     description: |-

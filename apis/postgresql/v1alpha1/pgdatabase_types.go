@@ -131,6 +131,10 @@ type PGDatabaseParameters struct {
 	Database *string `json:"database,omitempty"`
 	// Owner is the login role that owns the database.
 	Owner Owner `json:"owner"`
+	// RestrictNames allows only new names of the database and its roles that no other namespace can
+	// have, such as shop_orders in namespace shop. Set it in compositions whose users choose the names.
+	// +optional
+	RestrictNames bool `json:"restrictNames,omitempty"`
 	// Extensions to install. The provider installs them with the privileges of the owner. If an
 	// extension needs a superuser, an administrator must install it. You can remove an entry only
 	// while its extension is not installed.

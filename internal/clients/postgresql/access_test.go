@@ -13,9 +13,9 @@ import (
 )
 
 // loginOf returns the reservation and the spec of an additional login of a database. Its password is
-// hostile.
+// testPassword.
 func loginOf(c Reservation, role string, a Access) (Reservation, LoginSpec) {
-	l := LoginSpec{RoleSpec: RoleSpec{ConnectionLimit: -1, Password: hostile}, Access: a, Owner: c.Role}
+	l := LoginSpec{RoleSpec: RoleSpec{ConnectionLimit: -1, Password: testPassword}, Access: a, Owner: c.Role}
 	c.Role = role
 	return c, l
 }
@@ -26,7 +26,7 @@ func (pg *testServer) try(t *testing.T, c Reservation, sql string) string {
 	ctx := testContext(t)
 	cfg, err := pgx.ParseConfig(pg.ConnString(c.Database))
 	must(t, "connection string", err)
-	cfg.User, cfg.Password = c.Role, hostile
+	cfg.User, cfg.Password = c.Role, testPassword
 	conn, err := pgx.ConnectConfig(ctx, cfg)
 	if err == nil {
 		_, err = conn.Exec(ctx, sql)
@@ -47,8 +47,8 @@ func TestAccess(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, cfg)
 		db := reservation("access " + manager)
-		owner := Credential{Username: db.Role, Password: hostile}
-		must(t, "ensure", ensure(ctx, i, db, hostile))
+		owner := Credential{Username: db.Role, Password: testPassword}
+		must(t, "ensure", ensure(ctx, i, db, testPassword))
 		objects := func(schema string) []string {
 			return []string{
 				"CREATE SCHEMA " + schema, "CREATE TABLE " + schema + ".t (id serial, v int)", "INSERT INTO " + schema + ".t (v) VALUES (1)",
@@ -88,16 +88,17 @@ func TestAccess(t *testing.T) {
 				}
 			}
 		}
-		if other := query[int](t, pg, db.Database, "SELECT count(*) FROM pg_class WHERE relowner <> ALL (ARRAY[10::oid, (SELECT oid FROM pg_roles WHERE rolname = $1)])", db.Role); other != 0 {
+		if other := query[int](t, pg, db.Database,
+			"SELECT count(*) FROM pg_class WHERE relowner <> ALL (ARRAY[10::oid, (SELECT oid FROM pg_roles WHERE rolname = $1)])", db.Role); other != 0 {
 			t.Errorf("%d objects do not belong to the owner role", other)
 		}
 
 		for a, c := range logins {
-			must(t, "RevokeAccess", i.RevokeAccess(ctx, c, owner))
+			must(t, "Revoke", i.Revoke(ctx, c, Revocation{EndSessions: true, Owner: owner}))
 			kept, err := i.DropRole(ctx, c)
 			must(t, "DropRole", err)
 			if n := pg.count(t, registryOf(cfg), c.Role); n != 0 || kept != nil {
-				t.Errorf("%s: %d roles and records remain, kept by %v", a, n, kept)
+				t.Errorf("%s: %d roles and registry rows remain, kept by %v", a, n, kept)
 			}
 		}
 		if n := query[int](t, pg, db.Database, "SELECT count(*) FROM later.t WHERE v = 1"); n != 1 {
@@ -115,19 +116,19 @@ func TestAccessChanges(t *testing.T) {
 		writes := 0
 		i := open(t, pg.managers[admins], counting(&writes))
 		db := reservation("access changes")
-		owner := Credential{Username: db.Role, Password: hostile}
-		must(t, "ensure", ensure(ctx, i, db, hostile))
+		owner := Credential{Username: db.Role, Password: testPassword}
+		must(t, "ensure", ensure(ctx, i, db, testPassword))
 		pg.super(t, db.Database, "SET ROLE "+ident(db.Role), "CREATE TABLE t ()", "CREATE TABLE u (v int)")
 		c, l := loginOf(db, "changing login", AccessOwner)
 		must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
-		session, err := i.acquire(ctx, login, c.Role, hostile, c.Database)
+		session, err := i.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database)
 		must(t, "login", err)
 		defer i.release(session)
 		l.Password = ""
 
 		expect := func(what string, want bool) {
 			t.Helper()
-			if got, err := i.CheckAccess(ctx, c, l, hostile); err != nil || got != want {
+			if got, err := i.CheckAccess(ctx, c, l, testPassword); err != nil || got != want {
 				t.Errorf("%s: want access as specified: %t, got %t and error %v", what, want, got, err)
 			}
 		}
@@ -141,11 +142,12 @@ func TestAccessChanges(t *testing.T) {
 				t.Errorf("%s: %d writes without a change", a, writes)
 			}
 		}
-		if _, err := session.exec(ctx, OpRead, "", "SELECT 1"); err == nil {
+		if err := session.exec(ctx, OpRead, "", "SELECT 1"); err == nil {
 			t.Error("a session that acted as the owner is still open")
 		}
 		for _, sql := range []string{
-			"REVOKE SELECT ON u FROM " + ident(c.Role), "GRANT TRUNCATE ON t TO " + ident(c.Role), "REVOKE CONNECT ON DATABASE " + ident(db.Database) + " FROM " + ident(c.Role),
+			"REVOKE SELECT ON u FROM " + ident(c.Role), "GRANT TRUNCATE ON t TO " + ident(c.Role), "REVOKE CONNECT ON DATABASE " + ident(db.Database) + " FROM " +
+				ident(c.Role),
 			"ALTER DEFAULT PRIVILEGES REVOKE SELECT ON TABLES FROM " + ident(c.Role), "GRANT REFERENCES (v) ON u TO " + ident(c.Role),
 		} {
 			pg.super(t, db.Database, "SET ROLE "+ident(db.Role), sql)
@@ -153,7 +155,7 @@ func TestAccessChanges(t *testing.T) {
 			must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
 			expect("after the repair", true)
 		}
-		_, err = pg.session(t, c.Role, hostile, c.Database).Exec(ctx, "SELECT pg_advisory_lock($1)", lockKey(c.Database))
+		_, err = pg.session(t, c.Role, testPassword, c.Database).Exec(ctx, "SELECT pg_advisory_lock($1)", lockKey(KindDatabase, c.Database))
 		must(t, "lock", err)
 		l.Access = AccessReadOnly
 		must(t, "EnsureLogin while a login holds the lock", i.EnsureLogin(ctx, c, l, owner))
@@ -178,17 +180,17 @@ func TestDemotionInterrupted(t *testing.T) {
 			}
 		})
 		db := reservation("demotion")
-		owner := Credential{Username: db.Role, Password: hostile}
-		must(t, "ensure", ensure(ctx, i, db, hostile))
+		owner := Credential{Username: db.Role, Password: testPassword}
+		must(t, "ensure", ensure(ctx, i, db, testPassword))
 		c, l := loginOf(db, "demoted login", AccessOwner)
 		must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
-		session := pg.session(t, c.Role, hostile, c.Database)
+		session := pg.session(t, c.Role, testPassword, c.Database)
 		l.Password, l.Access, fails = "", AccessReadOnly, true
 		if err := i.EnsureLogin(ctx, c, l, owner); err == nil {
 			t.Fatal("want an error")
 		}
 		fails = false
-		if same, err := i.CheckAccess(ctx, c, l, hostile); err != nil || same {
+		if same, err := i.CheckAccess(ctx, c, l, testPassword); err != nil || same {
 			t.Errorf("want a difference after the interruption, got error %v", err)
 		}
 		must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
@@ -207,14 +209,14 @@ func TestAccessParallel(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		db := reservation("access parallel")
-		must(t, "ensure", ensure(ctx, i, db, hostile))
+		must(t, "ensure", ensure(ctx, i, db, testPassword))
 		pg.super(t, db.Database, "SET ROLE "+ident(db.Role), "CREATE TABLE t ()")
 		var all sync.WaitGroup
 		for n := range 10 {
 			all.Go(func() {
 				c, l := loginOf(db, fmt.Sprintf("parallel %d", n), AccessReadOnly)
-				err := i.EnsureLogin(ctx, c, l, Credential{Username: db.Role, Password: hostile})
-				if same, checkErr := i.CheckAccess(ctx, c, l, hostile); err != nil || checkErr != nil || !same {
+				err := i.EnsureLogin(ctx, c, l, Credential{Username: db.Role, Password: testPassword})
+				if same, checkErr := i.CheckAccess(ctx, c, l, testPassword); err != nil || checkErr != nil || !same {
 					t.Errorf("access as specified: %t, errors %v, %v", same, err, checkErr)
 				}
 			})
@@ -237,17 +239,17 @@ func TestLoginConflict(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		db, other := reservation("login conflict"), reservation("login of another")
-		owner := Credential{Username: db.Role, Password: hostile}
-		must(t, "ensure", ensure(ctx, i, db, hostile))
-		must(t, "ensure", ensure(ctx, i, other, hostile))
+		owner := Credential{Username: db.Role, Password: testPassword}
+		must(t, "ensure", ensure(ctx, i, db, testPassword))
+		must(t, "ensure", ensure(ctx, i, other, testPassword))
 		pg.super(t, "postgres", "CREATE ROLE byhand LOGIN")
 		for _, role := range []string{other.Role, "byhand", "terdut_admin"} {
 			c, l := loginOf(db, role, AccessOwner)
 			for what, f := range map[string]func(context.Context) error{
-				"EnsureLogin":  func(ctx context.Context) error { return i.EnsureLogin(ctx, c, l, owner) },
-				"RevokeAccess": func(ctx context.Context) error { return i.RevokeAccess(ctx, c, owner) },
+				"EnsureLogin": func(ctx context.Context) error { return i.EnsureLogin(ctx, c, l, owner) },
+				"Revoke":      func(ctx context.Context) error { return i.Revoke(ctx, c, Revocation{EndSessions: true, Owner: owner}) },
 			} {
-				if err := f(ctx); !IsConflict(err) {
+				if err := f(ctx); !errors.Is(err, ErrConflict) {
 					t.Errorf("%s with role %q: want a conflict, got %v", what, role, err)
 				}
 			}

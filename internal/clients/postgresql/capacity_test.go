@@ -2,6 +2,7 @@ package postgresql
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -38,10 +39,10 @@ func TestManyDatabasesOnSmallServer(t *testing.T) {
 		})
 		for _, step := range []func(context.Context, *Instance, Reservation) error{
 			func(ctx context.Context, i *Instance, c Reservation) error {
-				if err := ensure(ctx, i, c, hostile); err != nil {
+				if err := ensure(ctx, i, c, testPassword); err != nil {
 					return err
 				}
-				r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext"}})
+				r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}})
 				if err != nil {
 					return err
 				}
@@ -66,7 +67,7 @@ func TestManyDatabasesOnSmallServer(t *testing.T) {
 			t.Errorf("%d connections of the management role: they must be reused, although the logins need connections, too", n)
 		}
 		if n := query[int](t, pg, defaultRegistry, "SELECT count(*) FROM terdut_registry.object"); n != 0 {
-			t.Errorf("%d records are left", n)
+			t.Errorf("%d registry rows are left", n)
 		}
 
 		// New credentials replace the Instance.
@@ -84,14 +85,14 @@ func TestServerFull(t *testing.T) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]
 		c := reservation("full")
-		must(t, "ensure", ensure(ctx, open(t, cfg), c, hostile))
+		must(t, "ensure", ensure(ctx, open(t, cfg), c, testPassword))
 
 		crowd := open(t, cfg, func(c *Config) { c.MaxConnections, c.ApplicationName = 100, "crowd" })
 		var sessions []*session
 		err := error(nil)
 		for err == nil {
 			var s *session
-			if s, err = crowd.acquire(ctx, login, c.Role, hostile, c.Database); err == nil {
+			if s, err = crowd.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database); err == nil {
 				sessions = append(sessions, s)
 			}
 		}
@@ -99,9 +100,10 @@ func TestServerFull(t *testing.T) {
 		_, observe := fresh.Observe(ctx, c.Names)
 		_, probe := fresh.Probe(ctx)
 		_, reserve := fresh.Reserve(ctx, c)
-		_, extensions := poor.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext"}})
-		for _, err := range []error{err, observe, probe, reserve, extensions, fresh.CheckLogin(ctx, c.Role, hostile, c.Database), fresh.DropDatabase(ctx, c, true)} {
-			if !IsTooManyConnections(err) || IsUnreachable(err) || !strings.Contains(err.Error(), "53300") {
+		_, extensions := poor.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}})
+		for _, err := range []error{err, observe, probe, reserve, extensions, fresh.checkLogin(ctx, c.Role, testPassword, c.Database),
+			fresh.DropDatabase(ctx, c, true)} {
+			if !errors.Is(err, ErrTooManyConnections) || errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), "53300") {
 				t.Errorf("want no free connection, got %v", err)
 			}
 		}
@@ -111,7 +113,7 @@ func TestServerFull(t *testing.T) {
 		for _, s := range sessions {
 			s.i.release(s)
 		}
-		must(t, "ensure", ensure(ctx, fresh, c, hostile))
+		must(t, "ensure", ensure(ctx, fresh, c, testPassword))
 		must(t, "remove", remove(ctx, fresh, c))
 	}, maxConnections("20"))
 }
@@ -123,15 +125,15 @@ func TestInstanceFull(t *testing.T) {
 		ctx := testContext(t)
 		c := reservation("one connection")
 		one := open(t, pg.managers[admins], func(c *Config) { c.MaxConnections = 1 })
-		s, err := one.acquire(ctx, tenant, one.cfg.Username, one.cfg.Password, "postgres")
+		s, err := one.acquire(ctx, tenant, Credential{one.cfg.Username, one.cfg.Password}, "postgres")
 		must(t, "acquire", err)
 		short, cancel := context.WithTimeout(ctx, 10*time.Millisecond)
 		defer cancel()
-		if _, err := one.Observe(short, c.Names); !IsTooManyConnections(err) || !strings.Contains(err.Error(), "busy") {
+		if _, err := one.Observe(short, c.Names); !errors.Is(err, ErrTooManyConnections) || !strings.Contains(err.Error(), "busy") {
 			t.Errorf("a full Instance: %v", err)
 		}
 		one.release(s)
-		must(t, "ensure with a single connection", ensure(ctx, one, c, hostile))
+		must(t, "ensure with a single connection", ensure(ctx, one, c, testPassword))
 		if n := one.Stats().Open; n != 1 {
 			t.Errorf("%d connections are open", n)
 		}
@@ -144,11 +146,11 @@ func TestInstanceFull(t *testing.T) {
 		// If the provider config changes during a reconcile, the reconcile can finish, and no
 		// connection stays open.
 		small := open(t, pg.managers[admins], func(c *Config) { c.MaxConnections = 3 })
-		s, err = small.acquire(ctx, management, small.cfg.Username, small.cfg.Password, "postgres")
+		s, err = small.acquire(ctx, management, Credential{small.cfg.Username, small.cfg.Password}, "postgres")
 		must(t, "acquire", err)
 		small.Close()
 		small.release(s)
-		must(t, "ensure with a closed Instance", ensure(ctx, small, c, hostile))
+		must(t, "ensure with a closed Instance", ensure(ctx, small, c, testPassword))
 		must(t, "remove with a closed Instance", remove(ctx, small, c))
 		if n := small.Stats().Open; n != 0 {
 			t.Errorf("%d connections are open after the last use of a closed Instance", n)

@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -22,16 +23,12 @@ const (
 )
 
 const (
-	defaultPort           = 5432
-	defaultMaxConnections = 8
-	defaultDatabase       = "postgres"
-	defaultRegistry       = "terdut"
-	defaultApplication    = "provider-terdut"
+	defaultRegistry = "terdut"
 
 	connectTimeout = 10 * time.Second
 	lockTimeout    = 10 * time.Second
 
-	// Limits in the databases of tenants, whose owners can block statements.
+	// Limits in the databases of tenants, whose owners can hold locks and create slow functions.
 	tenantLockTimeout      = 2 * time.Second
 	tenantStatementTimeout = 20 * time.Second
 	// extensionsTimeout is the time for the extensions of one database in one reconcile.
@@ -80,16 +77,16 @@ type Config struct {
 func (c Config) address() string { return net.JoinHostPort(c.Host, strconv.Itoa(c.Port)) }
 
 // complete sets the defaults and validates the config.
-func (c Config) complete() (Config, error) {
-	invalid := func(format string, args ...any) (Config, error) {
-		return c, &Error{Op: OpConfigure, Message: fmt.Sprintf(format, args...), class: classUnsupported}
+func (c *Config) complete() error {
+	c.Port = cmp.Or(c.Port, 5432)
+	c.MaxConnections = cmp.Or(c.MaxConnections, 8)
+	c.Database = cmp.Or(c.Database, "postgres")
+	c.RegistryDatabase = cmp.Or(c.RegistryDatabase, defaultRegistry)
+	c.ApplicationName = cmp.Or(c.ApplicationName, "provider-terdut")
+	c.SSLMode = cmp.Or(c.SSLMode, SSLVerifyFull)
+	invalid := func(format string, args ...any) error {
+		return errorf(ErrUnsupported, "cannot use configuration: "+format, args...)
 	}
-	setDefault(&c.Port, defaultPort)
-	setDefault(&c.MaxConnections, defaultMaxConnections)
-	setDefault(&c.Database, defaultDatabase)
-	setDefault(&c.RegistryDatabase, defaultRegistry)
-	setDefault(&c.ApplicationName, defaultApplication)
-	setDefault(&c.SSLMode, SSLVerifyFull)
 	switch {
 	case c.Host == "" || strings.ContainsAny(c.Host, "/@[]\x00 "):
 		return invalid("host %q is not a host name", c.Host)
@@ -103,27 +100,17 @@ func (c Config) complete() (Config, error) {
 		return invalid("user name is empty")
 	}
 	for _, db := range []string{c.Database, c.RegistryDatabase} {
-		if err := ValidateName("database", db); err != nil {
-			return c, err
-		}
 		if db == "template0" || db == "template1" {
 			return invalid("%s cannot be used: sessions in it prevent the creation of databases", db)
 		}
 	}
-	return c, nil
-}
-
-func setDefault[T comparable](v *T, d T) {
-	var zero T
-	if *v == zero {
-		*v = d
-	}
+	return cmp.Or(validateName(KindDatabase, c.Database), validateName(KindDatabase, c.RegistryDatabase))
 }
 
 // tlsConfig returns nil if TLS is disabled.
 func (c Config) tlsConfig() (*tls.Config, error) {
 	invalid := func(m string) (*tls.Config, error) {
-		return nil, &Error{Op: OpConfigure, Message: m, class: classUntrusted}
+		return nil, &Error{Op: OpConfigure, Message: m, class: ErrUntrusted}
 	}
 	t := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: c.Host}
 	if len(c.CABundle) > 0 {
@@ -174,20 +161,22 @@ func verifyChainOnly(t *tls.Config) {
 
 // connConfig returns the config of a connection. It sets each field, so that values need no
 // escaping and PG* variables of the environment have no effect.
-func (i *Instance) connConfig(user, password, database string) (*pgx.ConnConfig, error) {
+func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx.ConnConfig, error) {
 	cc, err := pgx.ParseConfig("host=localhost port=5432 user=none password=none dbname=postgres sslmode=disable sslnegotiation=postgres target_session_attrs=any")
 	if err != nil {
-		return nil, &Error{Op: OpConfigure, Message: "PG* variables in the environment are malformed", class: classUnsupported}
+		return nil, &Error{Op: OpConfigure, Message: "PG* variables in the environment are malformed", class: ErrUnsupported}
 	}
 	cc.Host, cc.Port = i.cfg.Host, uint16(i.cfg.Port)
-	cc.User, cc.Password, cc.Database = user, prepare(password), database
+	cc.User, cc.Password, cc.Database = user.Username, prepare(user.Password), database
 	cc.TLSConfig, cc.Fallbacks, cc.ValidateConnect = nil, nil, nil
 	cc.ConnectTimeout = connectTimeout
 	cc.MaxProtocolMessageBodyLen = maxReplyBytes
 	cc.RequireAuth = "scram-sha-256"
 	if i.tls != nil {
 		cc.TLSConfig = i.tls.Clone()
-		if len(i.tls.Certificates) > 0 {
+		if p == login {
+			cc.TLSConfig.Certificates = nil // The client certificate belongs to the management role.
+		} else if len(i.tls.Certificates) > 0 {
 			cc.RequireAuth += ",none" // The server may accept the certificate without a password.
 		}
 	}
@@ -205,6 +194,10 @@ func (i *Instance) connConfig(user, password, database string) (*pgx.ConnConfig,
 		"default_transaction_isolation":       "read committed",
 		"local_preload_libraries":             "",
 		"lock_timeout":                        milliseconds(lockTimeout),
+	}
+	if p != management {
+		cc.RuntimeParams["lock_timeout"] = milliseconds(tenantLockTimeout)
+		cc.RuntimeParams["statement_timeout"] = milliseconds(tenantStatementTimeout)
 	}
 	if i.cfg.HostAddr != "" {
 		cc.LookupFunc = func(context.Context, string) ([]string, error) { return []string{i.cfg.HostAddr}, nil }

@@ -45,12 +45,12 @@ func TestNoLeak(t *testing.T) {
 		_, err := i.Reserve(ctx, c)
 		must(t, "Reserve", err)
 		pg.super(t, "postgres", `CREATE ROLE leak`)
-		_, err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: sentinel})
+		err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: sentinel})
 		note(err)
 		pg.super(t, "postgres", `DROP ROLE leak`)
 		must(t, "ensure", ensure(ctx, i, c, sentinel))
 		pg.super(t, "postgres", `ALTER ROLE leak SUPERUSER`) // The management role cannot change a superuser, and the server logs the failed statement.
-		_, err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: sentinel})
+		err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: sentinel})
 		note(err)
 		pg.super(t, "postgres", `ALTER ROLE leak NOSUPERUSER`)
 		for op, spoil := range map[Op]string{ // The statements with the verifier fail.
@@ -71,7 +71,7 @@ func TestNoLeak(t *testing.T) {
 					return nil
 				}
 			})
-			_, err = o.EnsureRole(ctx, fails, RoleSpec{ConnectionLimit: -1, Password: sentinel})
+			err = o.EnsureRole(ctx, fails, RoleSpec{ConnectionLimit: -1, Password: sentinel})
 			note(err)
 			pg.super(t, "postgres", "ALTER ROLE fails NOSUPERUSER")
 			if op == OpCreateRole {
@@ -79,8 +79,8 @@ func TestNoLeak(t *testing.T) {
 			}
 			must(t, "remove", remove(ctx, i, fails))
 		}
-		note(i.CheckLogin(ctx, "leak", sentinel+"x", c.Database))
-		note(i.CheckLogin(ctx, sentinel[:8], sentinel, "no such database"))
+		note(i.checkLogin(ctx, "leak", sentinel+"x", c.Database))
+		note(i.checkLogin(ctx, sentinel[:8], sentinel, "no such database"))
 
 		for _, broken := range []func(*Config){
 			func(c *Config) { c.Host = "no-such-host.invalid"; c.HostAddr = "" },
@@ -153,7 +153,7 @@ func TestHostileServer(t *testing.T) {
 				}
 			}()
 			i := open(t, Config{Host: "localhost", HostAddr: "127.0.0.1", Port: l.Addr().(*net.TCPAddr).Port, SSLMode: SSLDisable, Username: "u", Password: sentinel})
-			if err := i.CheckLogin(testContext(t), "u", sentinel, "d"); !IsUntrusted(err) {
+			if err := i.checkLogin(testContext(t), "u", sentinel, "d"); !errors.Is(err, ErrUntrusted) {
 				t.Errorf("want an untrusted server, got %v", err)
 			}
 			if _, got := <-answer; got {
@@ -168,7 +168,7 @@ func TestErrors(t *testing.T) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]
 		i := open(t, cfg)
-		pg.super(t, "postgres", `CREATE ROLE weak LOGIN PASSWORD `+literal(func() string { v, _ := verifier(hostile); return v }()))
+		pg.super(t, "postgres", `CREATE ROLE weak LOGIN PASSWORD `+literal(func() string { v, _ := Verifier(testPassword); return v }()))
 		t.Cleanup(func() { pg.super(t, "postgres", `DROP ROLE weak`) })
 		weak := open(t, cfg, func(c *Config) { c.Username = "weak" })
 
@@ -183,14 +183,14 @@ func TestErrors(t *testing.T) {
 			t.Errorf("Probe: %+v", p)
 		}
 
-		if err := i.CheckLogin(ctx, "missing", "x", "postgres"); !IsLoginRejected(err) {
+		if err := i.checkLogin(ctx, "missing", "x", "postgres"); !errors.Is(err, ErrLoginRejected) {
 			t.Errorf("unknown role: %v", err)
 		}
-		if err := i.CheckLogin(ctx, "weak", hostile, "nowhere"); !IsNotFound(err) {
+		if err := i.checkLogin(ctx, "weak", testPassword, "nowhere"); !errors.Is(err, ErrNotFound) {
 			t.Errorf("unknown database: %v", err)
 		}
 		noRegistry := open(t, cfg, func(c *Config) { c.Username, c.RegistryDatabase = "weak", "weak registry" })
-		if _, err := noRegistry.Reserve(ctx, reservation("x")); !IsInsufficientPrivilege(err) || !strings.Contains(MissingPrivilege(err), "CREATEDB") {
+		if _, err := noRegistry.Reserve(ctx, reservation("x")); !errors.Is(err, ErrInsufficientPrivilege) || !strings.Contains(missingPrivilege(err), "CREATEDB") {
 			t.Errorf("without CREATEDB: %v", err)
 		}
 		short, cancel := context.WithCancel(ctx)
@@ -200,7 +200,7 @@ func TestErrors(t *testing.T) {
 		}
 
 		readOnly := reservation("read only")
-		must(t, "ensure", ensure(ctx, i, readOnly, hostile))
+		must(t, "ensure", ensure(ctx, i, readOnly, testPassword))
 		pg.super(t, "postgres", `ALTER ROLE terdut_admin SET default_transaction_read_only = on`)
 		standby := open(t, cfg)
 		f, err := standby.Observe(ctx, readOnly.Names)
@@ -208,7 +208,7 @@ func TestErrors(t *testing.T) {
 		if !f.Server.ReadOnly {
 			t.Error("a read-only server was not noticed")
 		}
-		if _, err := standby.EnsureRole(ctx, readOnly, RoleSpec{ConnectionLimit: 3}); !IsReadOnly(err) {
+		if err := standby.EnsureRole(ctx, readOnly, RoleSpec{ConnectionLimit: 3}); !errors.Is(err, ErrReadOnly) {
 			t.Errorf("read only: %v", err)
 		}
 		pg.super(t, "postgres", `ALTER ROLE terdut_admin RESET default_transaction_read_only`)

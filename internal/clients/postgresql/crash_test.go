@@ -13,7 +13,7 @@ func TestCrash(t *testing.T) {
 	each(t, ends, func(t *testing.T, pg *testServer, manager string, cfg Config) {
 		ctx := testContext(t)
 		fresh := open(t, cfg)
-		must(t, "EnsureRegistry", fresh.EnsureRegistry(ctx))
+		must(t, "ensureRegistry", fresh.ensureRegistry(ctx))
 
 		// crashing returns an Instance that fails from the nth write on.
 		crashing := func(n int) (*Instance, *int) {
@@ -32,15 +32,15 @@ func TestCrash(t *testing.T) {
 			name := fmt.Sprintf("crash %s %d", manager, n)
 			c := reservation(name)
 			i, count := crashing(n)
-			err := ensure(ctx, i, c, hostile)
+			err := ensure(ctx, i, c, testPassword)
 			if err == nil {
 				steps = *count
 				must(t, "remove", remove(ctx, fresh, c))
 				break
 			}
-			must(t, fmt.Sprintf("ensure after a crash before write %d", n), ensure(ctx, fresh, c, hostile))
+			must(t, fmt.Sprintf("ensure after a crash before write %d", n), ensure(ctx, fresh, c, testPassword))
 			if got := pg.count(t, registryOf(cfg), name); got != 4 {
-				t.Errorf("after a crash before write %d %d objects and records have that name, want 4", n, got)
+				t.Errorf("after a crash before write %d %d objects and registry rows have that name, want 4", n, got)
 			}
 			f, err := fresh.Observe(ctx, c.Names)
 			must(t, "Observe", err)
@@ -52,7 +52,7 @@ func TestCrash(t *testing.T) {
 			_ = remove(ctx, i, c)
 			must(t, fmt.Sprintf("remove after a crash before write %d", n), remove(ctx, fresh, c))
 			if got := pg.count(t, registryOf(cfg), name); got != 0 {
-				t.Errorf("after a crash before write %d of the deletion %d objects and records remain", n, got)
+				t.Errorf("after a crash before write %d of the deletion %d objects and registry rows remain", n, got)
 			}
 		}
 		if steps < 8 {
@@ -67,8 +67,8 @@ func TestCrashThenRemove(t *testing.T) {
 		cfg := pg.managers[admins]
 		ctx := testContext(t)
 		fresh := open(t, cfg)
-		must(t, "EnsureRegistry", fresh.EnsureRegistry(ctx))
-		for _, op := range []Op{OpReserve, OpCreateRole, OpRecord, OpCommit, OpGrantMembership, OpCreateDatabase, OpRevokePublic, OpAlterDatabase} {
+		must(t, "ensureRegistry", fresh.ensureRegistry(ctx))
+		for _, op := range []Op{OpReserve, OpCreateRole, OpRegister, OpCommit, OpGrantMembership, OpCreateDatabase, OpRevokePublic, OpAlterDatabase} {
 			t.Run(string(op), func(t *testing.T) {
 				c := reservation("gone " + string(op))
 				i := open(t, cfg, func(c *Config) {
@@ -79,12 +79,12 @@ func TestCrashThenRemove(t *testing.T) {
 						return nil
 					}
 				})
-				if err := ensure(ctx, i, c, hostile); err == nil {
+				if err := ensure(ctx, i, c, testPassword); err == nil {
 					t.Fatal("the operation was not seen")
 				}
 				must(t, "remove", remove(ctx, fresh, c))
 				if got := pg.count(t, defaultRegistry, c.Database); got != 0 {
-					t.Errorf("%d objects and records remain", got)
+					t.Errorf("%d objects and registry rows remain", got)
 				}
 			})
 		}
@@ -107,7 +107,7 @@ func TestFirstUse(t *testing.T) {
 					return nil
 				}
 			})
-			if err := i.EnsureRegistry(ctx); err == nil {
+			if err := i.ensureRegistry(ctx); err == nil {
 				break
 			}
 			i.Close()
@@ -117,7 +117,7 @@ func TestFirstUse(t *testing.T) {
 		}
 		i := open(t, cfg)
 		c := reservation("after first use")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "remove", remove(ctx, i, c))
 	})
 }
@@ -135,7 +135,7 @@ func TestForgedRegistry(t *testing.T) {
 				_, observe := i.Observe(ctx, c.Names)
 				_, reserve := i.Reserve(ctx, c)
 				for _, err := range []error{observe, reserve} {
-					if !IsUntrusted(err) {
+					if !errors.Is(err, ErrUntrusted) {
 						t.Errorf("want an untrusted registry, got %v", err)
 					}
 				}

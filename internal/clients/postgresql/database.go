@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 )
@@ -14,228 +15,133 @@ type DatabaseSpec struct {
 	ConnectionLimit int
 }
 
-// DatabaseDrift returns the sorted names of the properties that differ from the spec. It returns
-// nil if the database does not exist.
-func (f *Facts) DatabaseDrift(d DatabaseSpec) []string {
-	if f.Database == nil {
-		return nil
-	}
-	names := []string{}
-	add := func(drift bool, name string) {
-		if drift {
-			names = append(names, name)
+// changeDatabase is like transact, for statements that cannot run in a transaction. It holds the
+// advisory lock of the database's name instead.
+func (i *Instance) changeDatabase(ctx context.Context, r Reservation, change func(*session, *Facts) error) error {
+	return i.write(ctx, r, func(s *session) error {
+		key := lockKey(KindDatabase, r.Database)
+		if err := s.call(ctx, OpLock, r.Database, "SELECT pg_advisory_lock($1)", key); err != nil {
+			return err
 		}
-	}
-	add(!f.Database.AllowConnections, "allowConnections")
-	add(f.Database.ConnectionLimit != d.ConnectionLimit, "connectionLimit")
-	add(!f.ActsAsOwner, "membership")
-	add(f.Database.Owner != f.names.Role, "owner")
-	add(len(f.Database.PublicPrivileges) > 0, "publicPrivileges")
-	return names
+		defer func() {
+			clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+			defer cancel()
+			s.broken = s.call(clean, OpLock, r.Database, "SELECT pg_advisory_unlock($1)", key) != nil
+		}()
+		f, err := s.facts(ctx, r.Names, false)
+		if err != nil {
+			return err
+		}
+		return change(s, f)
+	})
 }
 
 // EnsureDatabase creates the reserved database, or updates what differs. The owner role must exist.
-// It returns a ConflictError, DataLostError or IdentityChangedError if the database has another
-// owner or was lost, and an error that satisfies IsInUse if the template is in use.
-func (i *Instance) EnsureDatabase(ctx context.Context, c Reservation, d DatabaseSpec) (created bool, err error) {
-	if err := i.permit(ctx, c); err != nil {
-		return false, err
-	}
-	err = i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) error {
-		return s.locked(ctx, c.Database, func() error {
-			f, err := s.facts(ctx, c.Names, false)
-			if err != nil {
+// It returns an ErrInUse if the template is in use.
+func (i *Instance) EnsureDatabase(ctx context.Context, r Reservation, spec DatabaseSpec) error {
+	return i.changeDatabase(ctx, r, func(s *session, f *Facts) (err error) {
+		if err := f.checkOwned(r, KindDatabase, KindRole); err != nil {
+			return err
+		}
+		if f.Role == nil {
+			return errorf(ErrNotFound, "cannot create database %q: its owner, role %q, does not exist", r.Database, r.Role)
+		}
+		if err := s.joinRole(ctx, f); err != nil {
+			return err
+		}
+		if f.Database == nil {
+			if f, err = s.createDatabase(ctx, r, spec); err != nil {
 				return err
 			}
-			if err := f.checkDatabase(c); err != nil {
-				return err
-			}
-			if err := f.checkRole(c); err != nil {
-				return err
-			}
-			if f.Role == nil {
-				return &Error{Op: OpCreateDatabase, Subject: c.Database, Code: "42704", Message: fmt.Sprintf("its owner, role %q, does not exist", c.Role)}
-			}
-			if err := s.joinOwner(ctx, f); err != nil {
-				return err
-			}
-			if f.Database == nil {
-				if err := s.createDatabase(ctx, c, d); err != nil {
-					return err
-				}
-				created = true
-				if f, err = s.facts(ctx, c.Names, false); err != nil {
-					return err
-				}
-				if err := f.checkDatabase(c); err != nil {
-					return err
-				}
-			}
-			if err := s.recordDatabase(ctx, f); err != nil {
-				return err
-			}
-			return s.repairDatabase(ctx, c, f, d)
-		})
+		}
+		row := *f.DatabaseRow
+		if row.ServerIdentity == "" || row.OID == 0 {
+			row.ServerIdentity = s.identity
+		}
+		row.OID, row.State = f.Database.OID, StateCreated
+		if err := s.putRow(ctx, OpRegister, f.DatabaseRow, row); err != nil {
+			return err
+		}
+		// The other steps need the correct owner. Connections are allowed last.
+		d, alter := f.Database, "ALTER DATABASE "+ident(r.Database)
+		return s.apply(ctx, r.Database,
+			step{d.Owner != r.Role, OpAlterDatabase, alter + " OWNER TO " + ident(r.Role)},
+			step{len(d.PublicPrivileges) > 0, OpRevokePublic, "REVOKE CONNECT, TEMPORARY ON DATABASE " + ident(r.Database) + " FROM PUBLIC"},
+			step{d.ConnectionLimit != spec.ConnectionLimit, OpAlterDatabase, fmt.Sprintf("%s CONNECTION LIMIT %d", alter, spec.ConnectionLimit)},
+			step{!d.AllowConnections, OpAlterDatabase, alter + " ALLOW_CONNECTIONS true"})
 	})
-	i.registryLost(err)
-	return created && err == nil, err
 }
 
-// checkDatabase returns an error if the owner of the reservation must not change the database. It
-// ignores consents, because Reserve has already recorded them.
-func (f *Facts) checkDatabase(c Reservation) error {
-	d := f.DecideDatabase(c.Owner, Consents{})
-	if d.Verdict != Ours {
-		return &ConflictError{Kind: KindDatabase, Name: c.Database, Decision: d}
-	}
-	return d.Err(KindDatabase, c.Database)
-}
-
-// createDatabase creates the database without connections. They are allowed after PUBLIC has lost
-// its privileges.
-func (s *session) createDatabase(ctx context.Context, c Reservation, d DatabaseSpec) error {
-	setDefault(&d.Template, "template0")
+// createDatabase creates a database that allows no connections, and returns the new facts.
+func (s *session) createDatabase(ctx context.Context, r Reservation, spec DatabaseSpec) (*Facts, error) {
 	// The server itself would copy any database whose owner the management role is a member of.
 	// That includes the databases of all tenants.
-	var template bool
-	_, err := s.row(ctx, OpRead, d.Template, "SELECT coalesce(bool_or(datistemplate), false) FROM pg_database WHERE datname = $1", []any{d.Template}, &template)
-	if err != nil {
-		return err
+	template, isTemplate := cmp.Or(spec.Template, "template0"), false
+	if err := s.scan(ctx, template, "SELECT datistemplate FROM pg_database WHERE datname = $1", []any{template}, &isTemplate); err != nil {
+		return nil, err
 	}
-	if !template {
-		return &Error{Op: OpCreateDatabase, Subject: c.Database, class: classUnsupported, Message: fmt.Sprintf("database %q is not marked as a template (IS_TEMPLATE)", d.Template)}
+	if !isTemplate {
+		return nil, errorf(ErrUnsupported, "cannot create database %q: database %q is not marked as a template (IS_TEMPLATE)", r.Database, template)
 	}
 	sql := fmt.Sprintf("CREATE DATABASE %s OWNER %s TEMPLATE %s ALLOW_CONNECTIONS false CONNECTION LIMIT %d",
-		ident(c.Database), ident(c.Role), ident(d.Template), d.ConnectionLimit)
-	if d.Encoding != "" {
-		sql += " ENCODING " + literal(d.Encoding)
+		ident(r.Database), ident(r.Role), ident(template), spec.ConnectionLimit)
+	if spec.Encoding != "" {
+		sql += " ENCODING " + literal(spec.Encoding)
 	}
-	if d.Locale != "" {
-		sql += " LOCALE " + literal(d.Locale)
+	if spec.Locale != "" {
+		sql += " LOCALE " + literal(spec.Locale)
 	}
-	_, err = s.exec(ctx, OpCreateDatabase, c.Database, sql)
-	return err
+	if err := s.exec(ctx, OpCreateDatabase, r.Database, sql); err != nil {
+		return nil, err
+	}
+	f, err := s.facts(ctx, r.Names, false)
+	if err != nil {
+		return nil, err
+	}
+	return f, f.checkOwned(r, KindDatabase)
 }
 
-// recordDatabase records the OID of a new database.
-func (s *session) recordDatabase(ctx context.Context, f *Facts) error {
-	n := *f.DatabaseRecord
-	n.OID, n.State = f.Database.OID, StateCreated
-	if n.ServerIdentity == "" || f.DatabaseRecord.OID == 0 {
-		n.ServerIdentity = s.identity
-	}
-	if n == *f.DatabaseRecord {
-		return nil
-	}
-	return s.put(ctx, OpRecord, n)
-}
-
-// repairDatabase corrects drift. It starts with the owner, who needs to own the database for the
-// other steps, and ends with the permission to connect.
-func (s *session) repairDatabase(ctx context.Context, c Reservation, f *Facts, d DatabaseSpec) error {
-	name := ident(c.Database)
-	for _, step := range []struct {
-		needed bool
-		op     Op
-		sql    string
-	}{
-		{f.Database.Owner != c.Role, OpAlterDatabase, "ALTER DATABASE " + name + " OWNER TO " + ident(c.Role)},
-		{len(f.Database.PublicPrivileges) > 0, OpRevokePublic, "REVOKE CONNECT, TEMPORARY ON DATABASE " + name + " FROM PUBLIC"},
-		{f.Database.ConnectionLimit != d.ConnectionLimit, OpAlterDatabase, fmt.Sprintf("ALTER DATABASE %s CONNECTION LIMIT %d", name, d.ConnectionLimit)},
-		{!f.Database.AllowConnections, OpAlterDatabase, "ALTER DATABASE " + name + " ALLOW_CONNECTIONS true"},
-	} {
-		if !step.needed {
-			continue
-		}
-		if _, err := s.exec(ctx, step.op, c.Database, step.sql); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// DropDatabase drops the database and then its record. If terminate is true, it ends the sessions
-// in the database. Otherwise it returns an InUseError if there are any. A database that does not
-// exist is not an error. It returns a ConflictError or an IdentityChangedError if the database has
-// another owner or was replaced.
-func (i *Instance) DropDatabase(ctx context.Context, c Reservation, terminate bool) error {
-	if err := i.permit(ctx, c); err != nil {
-		return err
-	}
-	return i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) error {
-		return s.locked(ctx, c.Database, func() error {
-			f, err := s.facts(ctx, c.Names, false)
-			if err != nil || f.DatabaseRecord == nil && f.Database == nil {
-				return err
-			}
-			d := f.DecideDatabase(c.Owner, Consents{})
-			switch {
-			case d.Verdict == NotRegistered && f.DatabaseRecord != nil:
-				return s.forget(ctx, f.DatabaseRecord) // Another client created the database after the reservation. Only the record belongs to the owner.
-			case d.Verdict != Ours:
-				return &ConflictError{Kind: KindDatabase, Name: c.Database, Decision: d}
-			case d.Condition == Replaced:
-				return &IdentityChangedError{Kind: KindDatabase, Name: c.Database}
-			}
-			if f.Database != nil {
-				if err := s.joinOwner(ctx, f); err != nil {
-					return err
-				}
-				if f.Database.Template {
-					// The owner may have marked the database as a template, which cannot be
-					// dropped.
-					if _, err := s.exec(ctx, OpAlterDatabase, c.Database, "ALTER DATABASE "+ident(c.Database)+" IS_TEMPLATE false"); err != nil {
-						return err
-					}
-				}
-				if err := s.dropDatabase(ctx, c.Database, f.Database.AllowConnections, terminate); err != nil {
-					return err
-				}
-			}
-			return s.forget(ctx, f.DatabaseRecord)
-		})
+// DropDatabase drops the database, if it exists, and then its registry row. If terminate is true,
+// it ends the sessions in the database. Otherwise it returns an ErrInUse if there are any.
+func (i *Instance) DropDatabase(ctx context.Context, r Reservation, terminate bool) error {
+	return i.changeDatabase(ctx, r, func(s *session, f *Facts) error {
+		return s.dropOwned(ctx, f, KindDatabase, r, func() error { return s.dropDatabase(ctx, f, terminate) })
 	})
 }
 
-func (s *session) dropDatabase(ctx context.Context, name string, open, terminate bool) error {
-	if terminate && open {
-		if _, err := s.exec(ctx, OpAlterDatabase, name, "ALTER DATABASE "+ident(name)+" ALLOW_CONNECTIONS false"); err != nil {
-			return err
-		}
+func (s *session) dropDatabase(ctx context.Context, f *Facts, terminate bool) error {
+	if err := s.joinRole(ctx, f); err != nil {
+		return err
+	}
+	name := f.names.Database
+	err := s.apply(ctx, name,
+		// The owner role may have marked the database as a template, which cannot be dropped.
+		step{f.Database.Template, OpAlterDatabase, "ALTER DATABASE " + ident(name) + " IS_TEMPLATE false"},
+		step{terminate && f.Database.AllowConnections, OpAlterDatabase, "ALTER DATABASE " + ident(name) + " ALLOW_CONNECTIONS false"})
+	if err != nil {
+		return err
 	}
 	// DROP DATABASE waits some seconds for sessions. With FORCE it fails if an autovacuum worker is
 	// active and the management role cannot terminate it. Without FORCE the server stops such a
 	// worker.
-	n, err := s.sessions(ctx, name)
-	switch {
+	var sessions int
+	switch err := s.scan(ctx, name, sessionsSQL, []any{name}, &sessions); {
 	case err != nil:
 		return err
-	case n > 0 && terminate:
-		_, err = s.exec(ctx, OpTerminateSessions, name, "DROP DATABASE IF EXISTS "+ident(name)+" WITH (FORCE)")
-	case n > 0:
-		return &InUseError{Database: name, Sessions: n}
+	case sessions == 0:
+		return s.exec(ctx, OpDropDatabase, name, "DROP DATABASE IF EXISTS "+ident(name))
+	case terminate:
+		return s.exec(ctx, OpTerminateSessions, name, "DROP DATABASE IF EXISTS "+ident(name)+" WITH (FORCE)")
 	default:
-		_, err = s.exec(ctx, OpDropDatabase, name, "DROP DATABASE IF EXISTS "+ident(name))
+		return InUseError(name, sessions)
 	}
-	if hasCode(err, "55006") {
-		n, _ := s.sessions(ctx, name) // The message of the server is enough without the number.
-		return &InUseError{Database: name, Sessions: n, Message: err.Error()}
-	}
-	return err
 }
+
+// sessionsSQL does not count background workers, which have no user.
+const sessionsSQL = "SELECT count(*) FROM pg_stat_activity WHERE datname = $1 AND usesysid IS NOT NULL AND pid <> pg_backend_pid()"
 
 // Sessions counts the sessions in a database.
 func (i *Instance) Sessions(ctx context.Context, database string) (n int, err error) {
-	err = i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) error {
-		n, err = s.sessions(ctx, database)
-		return err
-	})
-	return n, err
-}
-
-// sessions does not count background workers, which have no user.
-func (s *session) sessions(ctx context.Context, database string) (n int, err error) {
-	_, err = s.row(ctx, OpRead, database, "SELECT count(*) FROM pg_stat_activity WHERE datname = $1 AND usesysid IS NOT NULL AND pid <> pg_backend_pid()",
-		[]any{database}, &n)
+	err = i.read(ctx, func(s *session) error { return s.scan(ctx, database, sessionsSQL, []any{database}, &n) })
 	return n, err
 }

@@ -19,23 +19,25 @@
 //
 // # Ownership
 //
-// The registry has a record for each role and database with its owner. Only management roles can
-// write to it. Names, comments and owners of objects prove nothing by themselves.
+// The registry has a row for each role and database with its owner. Only management roles can
+// write to it. Names, comments and owners of objects prove nothing by themselves. Each change takes
+// a Reservation, and fails with an ErrConflict, ErrIdentityChanged or ErrDataLost if the registry does
+// not match it.
 //
 // The next reconcile continues after an interruption between any two statements:
 //
-//   - Reserve writes both records in one transaction. It checks under an advisory lock that neither
-//     object exists, or that the records already have this owner.
-//   - CREATE ROLE and the OID in its record are one transaction. So if a role exists but its record
+//   - Reserve writes both rows in one transaction. It checks under an advisory lock that neither
+//     object exists, or that the rows already have this owner.
+//   - CREATE ROLE and the OID in its row are one transaction. So if a role exists but its row
 //     has no OID, another client has created it after the reservation.
-//   - CREATE DATABASE cannot run in a transaction. If a database exists but its record has no OID,
-//     the provider has created it only if the recorded role owns it. Only a management role, a
+//   - CREATE DATABASE cannot run in a transaction. If a database exists but its row has no OID,
+//     the provider has created it only if the registered role owns it. Only a management role, a
 //     superuser or a member of that role can create such a database. Neither the role nor its
 //     members, which are logins of the provider, have CREATEDB. An advisory lock prevents that
-//     another process of the provider creates a database for a deleted record.
+//     another process of the provider creates a database for a deleted row.
 //   - A new database does not allow connections until PUBLIC has lost its privileges. After an
 //     interruption, the database has drift, which the next update corrects.
-//   - A drop removes the object first, and then its record. A record without an object is deleted.
+//   - A drop removes the object first, and then its row. A row without an object is deleted.
 //
 // # Restored clusters
 //

@@ -15,35 +15,34 @@ func TestOpenSessions(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, cfg)
 		c := reservation("busy " + manager)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		pg.noSessionsIn(t, c.Database)
-		_, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext"}, {Name: "no such"}})
+		_, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}, {Name: "no such"}})
 		must(t, "EnsureExtensions", err)
 		_, err = i.Extensions(ctx, c.Database)
 		must(t, "Extensions", err)
 		pg.noSessionsIn(t, c.Database)
 
 		conf := open(t, cfg, func(c *Config) { c.ApplicationName = "tenant" })
-		session, err := conf.acquire(ctx, login, c.Role, hostile, c.Database)
+		session, err := conf.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database)
 		must(t, "tenant session", err)
 		defer conf.release(session)
 		for range 2 { // A retry has the same result.
 			err = i.DropDatabase(ctx, c, false)
-			var inUse *InUseError
-			if !errors.As(err, &inUse) || inUse.Sessions != 1 || !IsInUse(err) || !strings.Contains(err.Error(), "1 session") {
+			if !errors.Is(err, ErrInUse) || !strings.Contains(err.Error(), "1 session") {
 				t.Fatalf("want an error for 1 session, got %v", err)
 			}
 		}
 		var one int
-		if _, err := session.row(ctx, OpRead, "", "SELECT 1", nil, &one); err != nil {
+		if err := session.scan(ctx, "", "SELECT 1", nil, &one); err != nil {
 			t.Error("a session was terminated")
 		}
-		must(t, "open to connections", i.CheckLogin(ctx, c.Role, hostile, c.Database))
+		must(t, "open to connections", i.checkLogin(ctx, c.Role, testPassword, c.Database))
 		pg.noSessionsIn(t, c.Database)
 
 		must(t, "remove", remove(ctx, i, c))
 		if n := pg.count(t, registryOf(cfg), c.Database); n != 0 {
-			t.Errorf("%d objects and records remain", n)
+			t.Errorf("%d objects and registry rows remain", n)
 		}
 	})
 }
@@ -56,22 +55,22 @@ func TestForeignSession(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("foreign session")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
-		v, err := verifier(hostile)
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		v, err := Verifier(testPassword)
 		must(t, "verifier", err)
 		pg.super(t, "postgres", "CREATE ROLE monitor LOGIN PASSWORD "+literal(v), `GRANT CONNECT ON DATABASE "foreign session" TO monitor`)
 		conf := open(t, pg.managers[admins], func(c *Config) { c.ApplicationName = "monitor" })
-		session, err := conf.acquire(ctx, login, "monitor", hostile, c.Database)
+		session, err := conf.acquire(ctx, login, Credential{"monitor", testPassword}, c.Database)
 		must(t, "a monitor's session", err)
 		defer conf.release(session)
 
 		for range 2 {
 			err = i.DropDatabase(ctx, c, true)
-			if !IsInsufficientPrivilege(err) || MissingPrivilege(err) != "pg_signal_backend" || !strings.Contains(err.Error(), "42501") {
+			if !errors.Is(err, ErrInsufficientPrivilege) || missingPrivilege(err) != "pg_signal_backend" || !strings.Contains(err.Error(), "42501") {
 				t.Fatalf("want the missing privilege pg_signal_backend, got %v", err)
 			}
 		}
-		if err := i.CheckLogin(ctx, c.Role, hostile, c.Database); err == nil {
+		if err := i.checkLogin(ctx, c.Role, testPassword, c.Database); err == nil {
 			t.Error("new sessions are not rejected")
 		}
 		pg.super(t, "postgres", pg.part(3))
@@ -87,9 +86,9 @@ func TestSuperusersSession(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("superusers session")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		conn := pg.connect(t, c.Database)
-		if err := i.DropDatabase(ctx, c, true); !IsInsufficientPrivilege(err) {
+		if err := i.DropDatabase(ctx, c, true); !errors.Is(err, ErrInsufficientPrivilege) {
 			t.Errorf("want a missing privilege, got %v", err)
 		}
 		(&session{conn: conn}).close()
@@ -105,18 +104,17 @@ func TestPreparedTransaction(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, cfg)
 		c := reservation("prepared")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		pg.super(t, c.Database, "BEGIN", "CREATE TABLE t ()", "PREPARE TRANSACTION 'held'")
 		conf := open(t, cfg, func(c *Config) { c.ApplicationName = "tenant" })
 		for _, sessions := range []int{0, 1} {
 			if sessions > 0 { // The server fails to terminate the session.
-				session, err := conf.acquire(ctx, login, c.Role, hostile, c.Database)
+				session, err := conf.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database)
 				must(t, "tenant session", err)
 				defer conf.release(session)
 			}
 			err := i.DropDatabase(ctx, c, sessions > 0)
-			var inUse *InUseError
-			if !errors.As(err, &inUse) || !strings.Contains(err.Error(), "55006") {
+			if !errors.Is(err, ErrInUse) || !strings.Contains(err.Error(), "55006") {
 				t.Errorf("%d sessions: want a database in use, got %v", sessions, err)
 			}
 		}
@@ -133,11 +131,11 @@ func TestDroppedByHand(t *testing.T) {
 		i := open(t, cfg)
 		c := reservation("by hand " + manager)
 		for _, by := range [][]string{{"DROP DATABASE " + ident(c.Database)}, {"DROP DATABASE " + ident(c.Database), "DROP ROLE " + ident(c.Role)}} {
-			must(t, "ensure", ensure(ctx, i, c, hostile))
+			must(t, "ensure", ensure(ctx, i, c, testPassword))
 			pg.super(t, "postgres", by...)
 			must(t, "remove", remove(ctx, i, c))
 			if n := pg.count(t, registryOf(cfg), c.Database); n != 0 {
-				t.Errorf("%d objects and records remain", n)
+				t.Errorf("%d objects and registry rows remain", n)
 			}
 		}
 	})
@@ -152,7 +150,7 @@ func TestObjectsElsewhere(t *testing.T) {
 		i := open(t, cfg)
 		c := reservation("elsewhere " + manager)
 		other := "second " + manager
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		third := "third " + manager
 		pg.super(t, "postgres", "CREATE DATABASE "+ident(other), "CREATE DATABASE "+ident(third))
 		pg.super(t, other, "GRANT CREATE ON SCHEMA public TO "+ident(c.Role), "SET ROLE "+ident(c.Role), "CREATE TABLE public.kept AS SELECT 1")
@@ -173,7 +171,7 @@ func TestObjectsElsewhere(t *testing.T) {
 			c.Role = kept.Name
 		}
 		drop(other, third)
-		must(t, "ensure for the next owner", ensure(ctx, i, next, hostile))
+		must(t, "ensure for the next owner", ensure(ctx, i, next, testPassword))
 		must(t, "remove", remove(ctx, i, next))
 		if got := query[string](t, pg, other, "SELECT tableowner FROM pg_tables WHERE tablename = 'kept'"); got != c.Role {
 			t.Errorf("the table now belongs to %q", got)
@@ -192,13 +190,13 @@ func TestObjectsElsewhere(t *testing.T) {
 		kept, err := i.DropRole(ctx, c)
 		must(t, "drop role", err)
 		if n := pg.count(t, registryOf(cfg), c.Role); n != 0 || kept != nil {
-			t.Errorf("%d objects and records remain, kept %v", n, kept)
+			t.Errorf("%d objects and registry rows remain, kept %v", n, kept)
 		}
 		pg.super(t, "postgres", "DROP DATABASE "+ident(other), "DROP DATABASE "+ident(third))
 	})
 }
 
-// TestNonOwnerCannotChangeDatabase verifies that an owner without the record can neither change nor delete the
+// TestNonOwnerCannotChangeDatabase verifies that an owner without the registry row can neither change nor delete the
 // database, even with another Instance.
 func TestNonOwnerCannotChangeDatabase(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
@@ -208,34 +206,34 @@ func TestNonOwnerCannotChangeDatabase(t *testing.T) {
 		winner := reservation("contested")
 		loser := winner
 		loser.Owner = Owner{ControlPlane: "cp", UID: "loser", Namespace: "b", Name: "contested"}
-		must(t, "ensure", ensure(ctx, i, winner, hostile))
+		must(t, "ensure", ensure(ctx, i, winner, testPassword))
 		pg.super(t, winner.Database, "CREATE TABLE rows AS SELECT 42 AS n")
 
 		// Another config uses another address of the same server.
 		writes := 0
 		second := open(t, cfg, counting(&writes), func(c *Config) { c.HostAddr = "" })
 		_, err := second.Reserve(ctx, loser)
-		if !IsConflict(err) || !strings.Contains(err.Error(), winner.Owner.UID) {
+		if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), winner.Owner.UID) {
 			t.Errorf("want a conflict that names the owner, got %v", err)
 		}
-		_, role := second.EnsureRole(ctx, loser, RoleSpec{ConnectionLimit: 1, Password: "other"})
-		_, database := second.EnsureDatabase(ctx, loser, anyDatabase)
-		_, extensions := second.EnsureExtensions(ctx, loser, hostile, []ExtensionSpec{{Name: "citext"}})
+		role := second.EnsureRole(ctx, loser, RoleSpec{ConnectionLimit: 1, Password: "other"})
+		database := second.EnsureDatabase(ctx, loser, anyDatabase)
+		_, extensions := second.EnsureExtensions(ctx, loser, testPassword, []ExtensionSpec{{Name: "citext"}})
 		_, dropRole := second.DropRole(ctx, loser)
 		for _, err := range []error{role, database, extensions, dropRole, second.DropDatabase(ctx, loser, true)} {
-			if !IsConflict(err) {
+			if !errors.Is(err, ErrConflict) {
 				t.Errorf("want a conflict, got %v", err)
 			}
 		}
 		// The other owner has its own role, but still cannot change the database.
 		own := reservation("own")
 		own.Owner = loser.Owner
-		must(t, "ensure", ensure(ctx, i, own, hostile))
+		must(t, "ensure", ensure(ctx, i, own, testPassword))
 		own.Database = winner.Database
-		_, database = second.EnsureDatabase(ctx, own, DatabaseSpec{ConnectionLimit: 1})
-		_, extensions = second.EnsureExtensions(ctx, own, hostile, []ExtensionSpec{{Name: "citext"}})
+		database = second.EnsureDatabase(ctx, own, DatabaseSpec{ConnectionLimit: 1})
+		_, extensions = second.EnsureExtensions(ctx, own, testPassword, []ExtensionSpec{{Name: "citext"}})
 		for _, err := range []error{database, extensions, second.DropDatabase(ctx, own, true)} {
-			if !IsConflict(err) {
+			if !errors.Is(err, ErrConflict) {
 				t.Errorf("with a role of its own: want a conflict, got %v", err)
 			}
 		}
@@ -244,7 +242,7 @@ func TestNonOwnerCannotChangeDatabase(t *testing.T) {
 		if writes != 0 {
 			t.Errorf("%d writes were made", writes)
 		}
-		must(t, "the winner's login", i.CheckLogin(ctx, winner.Role, hostile, winner.Database))
+		must(t, "the winner's login", i.checkLogin(ctx, winner.Role, testPassword, winner.Database))
 		if got := query[int](t, pg, winner.Database, "SELECT n FROM rows"); got != 42 {
 			t.Error("the winner's data is gone")
 		}
@@ -252,7 +250,7 @@ func TestNonOwnerCannotChangeDatabase(t *testing.T) {
 		own.Database = own.Role
 		must(t, "remove", remove(ctx, i, own))
 		must(t, "remove", remove(ctx, i, winner))
-		must(t, "ensure for the other owner", ensure(ctx, second, loser, hostile))
+		must(t, "ensure for the other owner", ensure(ctx, second, loser, testPassword))
 		must(t, "remove", remove(ctx, second, loser))
 	})
 }

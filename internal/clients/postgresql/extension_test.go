@@ -18,7 +18,7 @@ func TestExtensionSchema(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, cfg)
 		c := reservation("schema " + manager)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		pg.super(t, c.Database, `CREATE SCHEMA ext`, "ALTER SCHEMA ext OWNER TO "+ident(c.Role), "CREATE EXTENSION hstore")
 
 		cases := []struct {
@@ -29,16 +29,16 @@ func TestExtensionSchema(t *testing.T) {
 		}{
 			{"with a schema", ExtensionSpec{Name: "citext", Schema: "ext"}, "ext", nil},
 			{"existing, without a schema", ExtensionSpec{Name: "citext"}, "ext", nil},
-			{"without a schema", ExtensionSpec{Name: "pg_trgm"}, publicSchema, nil},
-			{"move the extension of a superuser", ExtensionSpec{Name: "hstore", Schema: "ext"}, publicSchema, IsInsufficientPrivilege},
-			{"move an extension that cannot be moved", ExtensionSpec{Name: "plpgsql", Schema: "ext"}, "pg_catalog", IsUnsupported},
-			{"missing schema", ExtensionSpec{Name: "ltree", Schema: "no schema"}, "", IsNotFound},
-			{"move to a missing schema", ExtensionSpec{Name: "citext", Schema: "no schema"}, "ext", IsNotFound},
-			{"long schema name", ExtensionSpec{Name: "ltree", Schema: longName(64)}, "", IsInvalidName},
+			{"without a schema", ExtensionSpec{Name: "pg_trgm"}, "public", nil},
+			{"move the extension of a superuser", ExtensionSpec{Name: "hstore", Schema: "ext"}, "public", inClass(ErrInsufficientPrivilege)},
+			{"move an extension that cannot be moved", ExtensionSpec{Name: "plpgsql", Schema: "ext"}, "pg_catalog", inClass(ErrUnsupported)},
+			{"missing schema", ExtensionSpec{Name: "ltree", Schema: "no schema"}, "", inClass(ErrNotFound)},
+			{"move to a missing schema", ExtensionSpec{Name: "citext", Schema: "no schema"}, "ext", inClass(ErrNotFound)},
+			{"long schema name", ExtensionSpec{Name: "ltree", Schema: longName(64)}, "", inClass(ErrInvalidName)},
 		}
 		for _, tc := range cases {
 			t.Run(tc.name, func(t *testing.T) {
-				r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{tc.spec})
+				r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{tc.spec})
 				must(t, "EnsureExtensions", err)
 				if r[0].Schema != tc.schema {
 					t.Errorf("want schema %q, got %q", tc.schema, r[0].Schema)
@@ -59,8 +59,8 @@ func TestExtensionWithOwnSchema(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("its own")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
-		r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "its_own"}})
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "its_own"}})
 		must(t, "EnsureExtensions", err)
 		if r[0].Err != nil || r[0].Schema != "its own place" {
 			t.Errorf("schema %q: %v", r[0].Schema, r[0].Err)
@@ -90,8 +90,8 @@ func TestExtensionScriptHasOwnerPrivileges(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, cfg)
 		victim, attacker := reservation("victim "+manager), reservation("attacker "+manager)
-		must(t, "ensure", ensure(ctx, i, victim, hostile))
-		must(t, "ensure", ensure(ctx, i, attacker, hostile))
+		must(t, "ensure", ensure(ctx, i, victim, testPassword))
+		must(t, "ensure", ensure(ctx, i, attacker, testPassword))
 		pg.super(t, attacker.Database, "SET ROLE "+ident(attacker.Role),
 			"CREATE TABLE public.ran (who name)",
 			`CREATE FUNCTION public.prepare() RETURNS void LANGUAGE plpgsql AS $$ BEGIN
@@ -102,9 +102,9 @@ func TestExtensionScriptHasOwnerPrivileges(t *testing.T) {
 				INSERT INTO public.ran VALUES (session_user), (current_user);
 			END $$`)
 
-		r, err := i.EnsureExtensions(ctx, attacker, hostile, []ExtensionSpec{{Name: "careless"}, {Name: "careless_privileged"}})
+		r, err := i.EnsureExtensions(ctx, attacker, testPassword, []ExtensionSpec{{Name: "careless"}, {Name: "careless_privileged"}})
 		must(t, "EnsureExtensions", err)
-		if r[0].Err != nil || !IsInsufficientPrivilege(r[1].Err) || !strings.Contains(r[1].Err.Error(), "administrator") {
+		if r[0].Err != nil || !errors.Is(r[1].Err, ErrInsufficientPrivilege) || !strings.Contains(r[1].Err.Error(), "administrator") {
 			t.Errorf("want only an error for the second extension, got %v and %v", r[0].Err, r[1].Err)
 		}
 		who := query[[]string](t, pg, attacker.Database, "SELECT array_agg(DISTINCT who::text) FROM public.ran")
@@ -125,22 +125,22 @@ func TestExtensionLocked(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("locked")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		holder := pg.connect(t, c.Database)
 		for _, sql := range []string{"BEGIN", "SET ROLE locked", "CREATE EXTENSION citext"} {
 			_, err := holder.Exec(ctx, sql)
 			must(t, sql, err)
 		}
 		before := time.Now()
-		r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext"}, {Name: "hstore"}})
+		r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}, {Name: "hstore"}})
 		must(t, "login", err)
-		if took := time.Since(before); len(r) != 1 || !IsInUse(r[0].Err) || took > extensionsTimeout {
+		if took := time.Since(before); len(r) != 1 || !errors.Is(r[0].Err, ErrInUse) || took > extensionsTimeout {
 			t.Errorf("want an error soon, got %+v after %s", r, took)
 		}
 		_, err = holder.Exec(ctx, "ROLLBACK")
 		must(t, "ROLLBACK", err)
 		must(t, "end session", holder.Close(ctx))
-		r, err = i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext"}, {Name: "hstore"}})
+		r, err = i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}, {Name: "hstore"}})
 		must(t, "EnsureExtensions", err)
 		must(t, "extensions", errors.Join(r[0].Err, r[1].Err))
 		must(t, "remove", remove(ctx, i, c))
@@ -153,19 +153,20 @@ func TestDatabaseSettings(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[supers])
-		c := reservation("hostile")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
-		pg.super(t, "hostile",
+		c := reservation("tampered")
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		pg.super(t, "tampered",
 			`CREATE FUNCTION public.count(name) RETURNS int LANGUAGE sql AS 'SELECT 1/0'`,
-			`ALTER DATABASE hostile SET search_path = public, pg_catalog`, `ALTER DATABASE hostile SET statement_timeout = 1`, `ALTER DATABASE hostile SET role = 'hostile'`,
-			`ALTER DATABASE hostile SET idle_session_timeout = 1`,
-			`ALTER DATABASE hostile SET idle_in_transaction_session_timeout = 1`, `ALTER DATABASE hostile SET default_transaction_isolation = serializable`,
-			`ALTER DATABASE hostile SET local_preload_libraries = 'nowhere'`)
-		r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext"}})
+			`ALTER DATABASE tampered SET search_path = public, pg_catalog`, `ALTER DATABASE tampered SET statement_timeout = 1`,
+			`ALTER DATABASE tampered SET role = 'tampered'`,
+			`ALTER DATABASE tampered SET idle_session_timeout = 1`,
+			`ALTER DATABASE tampered SET idle_in_transaction_session_timeout = 1`, `ALTER DATABASE tampered SET default_transaction_isolation = serializable`,
+			`ALTER DATABASE tampered SET local_preload_libraries = 'nowhere'`)
+		r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}})
 		must(t, "EnsureExtensions", err)
 		must(t, "extension", r[0].Err)
-		must(t, "read settings", i.with(ctx, tenant, c.Database, func(s *session) error {
-			settings, err := rows(ctx, s, OpRead, "settings", "SELECT name FROM pg_settings WHERE source IN ('database', 'user', 'database user')", nil, pgx.RowTo[string])
+		must(t, "read settings", i.asManager(ctx, tenant, c.Database, func(s *session) error {
+			settings, err := collect(ctx, s, "settings", "SELECT name FROM pg_settings WHERE source IN ('database', 'user', 'database user')", nil, pgx.RowTo[string])
 			if len(settings) > 0 {
 				t.Errorf("the settings %q of the database apply", settings)
 			}
@@ -178,14 +179,13 @@ func TestDatabaseSettings(t *testing.T) {
 func TestAvailableExtensions(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		i := open(t, pg.managers[admins])
-		got, err := i.AvailableExtensions(testContext(t), []string{"hstore", "no such", "plpgsql", "earthdistance"})
+		got, err := i.AvailableExtensions(testContext(t), []ExtensionSpec{{Name: "hstore"}, {Name: "no such"}, {Name: "plpgsql"}, {Name: "earthdistance"}})
 		must(t, "AvailableExtensions", err)
 		want := map[string]AvailableExtension{
-			"hstore":  {Name: "hstore", Default: "1.8", Versions: got["hstore"].Versions, Superuser: true, Trusted: true},
-			"plpgsql": {Name: "plpgsql", Default: "1.0", Versions: []string{"1.0"}, Superuser: true, Trusted: true, Schema: "pg_catalog"},
+			"hstore":  {Name: "hstore", Default: "1.8", Versions: got["hstore"].Versions},
+			"plpgsql": {Name: "plpgsql", Default: "1.0", Versions: []string{"1.0"}},
 			"earthdistance": {
 				Name: "earthdistance", Default: got["earthdistance"].Default, Versions: got["earthdistance"].Versions, // They differ between major versions.
-				Superuser: true, Trusted: got["earthdistance"].Trusted, Requires: []string{"cube"},
 			},
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -202,7 +202,7 @@ func TestExtensionVersions(t *testing.T) {
 		writes := 0
 		i := open(t, cfg, counting(&writes))
 		c := reservation("version " + manager)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 
 		cases := []struct {
 			name    string
@@ -213,17 +213,17 @@ func TestExtensionVersions(t *testing.T) {
 		}{
 			{"old version", ExtensionSpec{Name: "hstore", Version: "1.4"}, "1.4", nil, ""},
 			{"existing, without a version", ExtensionSpec{Name: "hstore"}, "1.4", nil, ""},
-			{"update to a missing version", ExtensionSpec{Name: "hstore", Version: "9.9"}, "1.4", IsExtensionUnavailable, "22023"},
+			{"update to a missing version", ExtensionSpec{Name: "hstore", Version: "9.9"}, "1.4", inClass(ErrExtensionUnavailable), "22023"},
 			{"update", ExtensionSpec{Name: "hstore", Version: "1.8"}, "1.8", nil, ""},
-			{"downgrade", ExtensionSpec{Name: "hstore", Version: "1.4"}, "1.8", IsExtensionUnavailable, "22023"},
-			{"missing version", ExtensionSpec{Name: "ltree", Version: "9.9"}, "", IsExtensionUnavailable, "22023"},
-			{"missing extension", ExtensionSpec{Name: "no-such; DROP TABLE x"}, "", IsExtensionUnavailable, "0A000"},
-			{"missing requirement", ExtensionSpec{Name: "earthdistance"}, "", IsNotFound, "cube"},
+			{"downgrade", ExtensionSpec{Name: "hstore", Version: "1.4"}, "1.8", inClass(ErrExtensionUnavailable), "22023"},
+			{"missing version", ExtensionSpec{Name: "ltree", Version: "9.9"}, "", inClass(ErrExtensionUnavailable), "22023"},
+			{"missing extension", ExtensionSpec{Name: "no-such; DROP TABLE x"}, "", inClass(ErrExtensionUnavailable), "0A000"},
+			{"missing requirement", ExtensionSpec{Name: "earthdistance"}, "", inClass(ErrNotFound), "cube"},
 		}
 		for _, tc := range cases {
 			t.Run(tc.name, func(t *testing.T) {
 				before := writes
-				r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{tc.spec})
+				r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{tc.spec})
 				must(t, "EnsureExtensions", err)
 				if r[0].Version != tc.version {
 					t.Errorf("want version %q, got %q", tc.version, r[0].Version)
@@ -239,20 +239,20 @@ func TestExtensionVersions(t *testing.T) {
 
 		// An extension that was removed from the spec stays, and so do the tables that use it.
 		pg.super(t, c.Database, "CREATE TABLE kept AS SELECT 'a=>1'::public.hstore AS h")
-		_, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "pg_trgm"}})
+		_, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "pg_trgm"}})
 		must(t, "EnsureExtensions", err)
 		if got := query[string](t, pg, c.Database, "SELECT h OPERATOR(public.->) 'a' FROM public.kept"); got != "1" {
 			t.Errorf("the table has %q", got)
 		}
 
 		// An extension that needs a superuser does not block the others.
-		r, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "pg_stat_statements"}, {Name: "pgcrypto"}})
+		r, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "pg_stat_statements"}, {Name: "pgcrypto"}})
 		must(t, "EnsureExtensions", err)
-		if !IsInsufficientPrivilege(r[0].Err) || !strings.Contains(MissingPrivilege(r[0].Err), "superuser") {
+		if !errors.Is(r[0].Err, ErrInsufficientPrivilege) || !strings.Contains(missingPrivilege(r[0].Err), "superuser") {
 			t.Errorf("pg_stat_statements: %v", r[0].Err)
 		}
 		pg.super(t, c.Database, "CREATE SCHEMA extensions", "CREATE EXTENSION pg_stat_statements SCHEMA extensions")
-		byHand, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "pg_stat_statements", Schema: "extensions"}})
+		byHand, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "pg_stat_statements", Schema: "extensions"}})
 		must(t, "EnsureExtensions", err)
 		must(t, "an extension that an administrator installed", byHand[0].Err)
 		if r[1].Err != nil || r[1].Version == "" {
@@ -261,7 +261,7 @@ func TestExtensionVersions(t *testing.T) {
 		if got := query[string](t, pg, c.Database, "SELECT pg_get_userbyid(extowner) FROM pg_extension WHERE extname = 'pgcrypto'"); got != c.Role {
 			t.Errorf("pgcrypto belongs to %q", got)
 		}
-		must(t, "login", i.CheckLogin(ctx, c.Role, hostile, c.Database))
+		must(t, "login", i.checkLogin(ctx, c.Role, testPassword, c.Database))
 		pg.noSessionsIn(t, c.Database)
 		must(t, "remove", remove(ctx, i, c))
 	})

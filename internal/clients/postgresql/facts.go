@@ -1,41 +1,68 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/jackc/pgx/v5"
 )
 
-// A State is the state of a record.
-type State string
+// MaxNameBytes is the maximum length of a name in bytes. PostgreSQL truncates longer names without
+// an error.
+const MaxNameBytes = 63
 
-const (
-	// StateReserved means that the name belongs to the owner. The object may not exist yet.
-	StateReserved State = "reserved"
-	// StateCreated means that the object was created or adopted.
-	StateCreated State = "created"
-	// StateRetained means that the owner was deleted, and its policy keeps the object.
-	StateRetained State = "retained"
-)
+// Names are those of a database and its owner role.
+type Names struct {
+	Database, Role string
+	// Second is the second login, or empty. Rotations alternate between the owner role and this role,
+	// which is a member of the owner role. Its sessions act as the owner role.
+	Second string
+}
 
-// A Record is a row of the registry.
-type Record struct {
-	Kind           Kind
-	Name           string
-	State          State
-	OID            uint32 // 0 until the object was created.
-	ServerIdentity string
-	Owner          Owner
-	DeletionPolicy string
-	// CredentialVersion is the version of the last password that logged in.
-	CredentialVersion string
-	// CredentialTime is when CredentialVersion was last set to a new version.
-	CredentialTime       time.Time
-	CreatedAt, UpdatedAt time.Time
-	// Abandoned is true if the owner retained all its objects, and none of them exists any more.
-	Abandoned bool
+// roles returns the owner role, and the second login if there is one.
+func (n Names) roles() []string {
+	if n.Second == "" {
+		return []string{n.Role}
+	}
+	return []string{n.Role, n.Second}
+}
+
+func (n Names) validate() error {
+	err := validateName(KindDatabase, n.Database)
+	for _, role := range n.roles() {
+		err = cmp.Or(err, validateName(KindRole, role))
+	}
+	if err == nil && n.Second == n.Role {
+		return errorf(ErrInvalidName, "role name %q cannot be used: it is the owner role", n.Second)
+	}
+	return err
+}
+
+// validateName returns an ErrInvalidName if PostgreSQL reserves the name or cannot store it unchanged.
+func validateName(k Kind, name string) error {
+	var reason string
+	switch {
+	case name == "":
+		reason = "it is empty"
+	case len(name) > MaxNameBytes:
+		reason = fmt.Sprintf("it has %d bytes, and the maximum is %d", len(name), MaxNameBytes)
+	case strings.ContainsRune(name, 0):
+		reason = "it contains a NUL character"
+	case !utf8.ValidString(name):
+		reason = "it is not valid UTF-8"
+	case k == KindRole && (strings.HasPrefix(name, "pg_") || name == "public" || name == "none"):
+		reason = "it is reserved by PostgreSQL"
+	default:
+		return nil
+	}
+	return errorf(ErrInvalidName, "%s name %q cannot be used: %s", k, name, reason)
 }
 
 // ServerFacts describe a server.
@@ -48,6 +75,11 @@ type ServerFacts struct {
 	ReadOnly bool
 	// TLSVersion is for example "TLS 1.3", or empty without TLS.
 	TLSVersion string
+}
+
+// VersionString returns for example 15.18.
+func (s ServerFacts) VersionString() string {
+	return fmt.Sprintf("%d.%d", s.Version/10000, s.Version%10000)
 }
 
 // RoleFacts describe a role.
@@ -72,8 +104,7 @@ type DatabaseFacts struct {
 	Owner            string
 	OwnerOID         uint32
 	Encoding         string
-	Collate, CType   string
-	LocaleProvider   string // libc, icu or builtin
+	Collate          string
 	ConnectionLimit  int
 	AllowConnections bool
 	Template         bool
@@ -81,76 +112,45 @@ type DatabaseFacts struct {
 	PublicPrivileges []string
 }
 
-// Facts describe a database and its owner role. Objects and records that do not exist are nil.
+// Facts describe a database and its owner role. Objects and registry rows that do not exist are nil.
 type Facts struct {
 	Server ServerFacts
 	// Time is that of the server's clock, which also decides when a password expires.
-	Time           time.Time
-	Role           *RoleFacts
-	Database       *DatabaseFacts
-	RoleRecord     *Record
-	DatabaseRecord *Record
+	Time        time.Time
+	Role        *RoleFacts
+	Database    *DatabaseFacts
+	RoleRow     *RegistryRow
+	DatabaseRow *RegistryRow
 	// FewConnections is true if applications have left at most one connection of the limit of the
 	// role or the database.
 	FewConnections bool
-	// ActsAsOwner is true if the management role has the privileges of the owner role and can use
+	// ManagerIsMember is true if the management role has the privileges of the role and can use
 	// SET ROLE.
-	ActsAsOwner bool
+	ManagerIsMember bool
 	// Second has the facts of the second login, as if it was the owner role. It is nil if the names
 	// have none.
 	Second *Facts
 
-	names     Names
-	protected map[Kind]bool
-	system    bool
+	names                         Names
+	protectedRole, systemDatabase bool // See ownershipInput.
 }
 
-// Names are those of a database and its owner role.
-type Names struct {
-	Database, Role string
-	// Second is the second login, or empty. Rotations alternate between the owner role and this role,
-	// which is a member of the owner role. Its sessions act as the owner role.
-	Second string
-}
-
-func (n Names) validate() error {
-	if err := ValidateName("database", n.Database); err != nil {
-		return err
-	}
-	if err := validateRole(n.Role); err != nil || n.Second == "" {
-		return err
-	}
-	if n.Second == n.Role {
-		return invalidName("role", n.Second, "it is the owner role")
-	}
-	return validateRole(n.Second)
-}
-
-// newFacts returns the facts of objects that do not exist.
-func newFacts(n Names) *Facts {
-	f := &Facts{names: Names{Database: n.Database, Role: n.Role}}
-	if n.Second != "" {
-		f.Second = newFacts(Names{Database: n.Database, Role: n.Second})
-	}
-	return f
-}
-
-// Observe reads the facts with two statements and does not write. Without a registry database, it
-// connects to Config.Database, and there are no records.
-func (i *Instance) Observe(ctx context.Context, n Names) (*Facts, error) {
+// Observe reads the facts with two statements and does not write.
+func (i *Instance) Observe(ctx context.Context, n Names) (f *Facts, err error) {
 	if err := n.validate(); err != nil {
 		return nil, err
 	}
-	var f *Facts
-	read := func(s *session) (err error) {
+	err = i.read(ctx, func(s *session) error {
 		f, err = s.facts(ctx, n, false)
 		return err
-	}
-	err := i.with(ctx, management, i.cfg.RegistryDatabase, read)
-	if hasCode(err, "3D000") {
-		err = i.with(ctx, management, i.cfg.Database, read)
-	}
+	})
 	return f, err
+}
+
+// DatabasesOf returns the sorted names of the databases that are registered for a holder.
+func (i *Instance) DatabasesOf(ctx context.Context, controlPlane, holder string) ([]string, error) {
+	return queryRegistry(ctx, i, pgx.RowTo[string],
+		"SELECT name FROM "+registryTable+" WHERE kind = 'database' AND control_plane = $1 AND holder = $2 ORDER BY name", controlPlane, holder)
 }
 
 // settingsSQL selects the settings of roles that the provider can copy to another role. It cannot
@@ -163,16 +163,14 @@ const settingsSQL = `SELECT s.setrole, s.setdatabase, split_part(c, '=', 1) AS n
 
 // factsSQL has a row for each role: the owner role o, and the second login. It limits the expiry of
 // passwords to dates that a status can have.
-const factsSQL = `SELECT now(),
+const factsSQL = `SELECT now(), wanted.role,
 	coalesce(r.oid, 0), coalesce(r.rolcanlogin, false), coalesce(r.rolinherit, false), coalesce(r.rolconnlimit, 0),
 	CASE WHEN r.rolvaliduntil < '9999-01-01' THEN greatest(r.rolvaliduntil, 'epoch') END,
 	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
 		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
 		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL),
 	coalesce(d.oid, 0), coalesce(pg_get_userbyid(d.datdba), ''), coalesce(d.datdba, 0), coalesce(pg_encoding_to_char(d.encoding), ''),
-	coalesce(d.datcollate, ''), coalesce(d.datctype, ''),
-	CASE d.datlocprovider WHEN 'c' THEN 'libc' WHEN 'i' THEN 'icu' WHEN 'b' THEN 'builtin' ELSE '' END,
-	coalesce(d.datconnlimit, 0), coalesce(d.datallowconn, false), coalesce(d.datistemplate, false),
+	coalesce(d.datcollate, ''), coalesce(d.datconnlimit, 0), coalesce(d.datallowconn, false), coalesce(d.datistemplate, false),
 	ARRAY(SELECT a.privilege_type FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a
 		WHERE a.grantee = 0 AND a.privilege_type IN ('CONNECT', 'TEMPORARY') ORDER BY 1),
 	coalesce(pg_has_role(r.oid, 'USAGE') AND pg_has_role(r.oid, $3), false), current_user = wanted.role::name,
@@ -189,42 +187,30 @@ const factsSQL = `SELECT now(),
 		FROM pg_stat_activity WHERE r.rolconnlimit > 0 OR d.datconnlimit > 0) used
 	ORDER BY wanted.n`
 
-const recordsSQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder,
-	deletion_policy, credential_version, credential_time, created_at, updated_at,
+const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder,
+	deletion_policy, credential_version, credential_time, created_at,
 	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
 		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
 			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
 	FROM ` + registryTable + ` o WHERE (kind = 'role' AND name = ANY($1)) OR (kind = 'database' AND name = $2) ORDER BY kind, name`
 
-// facts reads objects and records. If lock is true, it locks the records until the end of the
-// transaction.
+// facts reads the registry and then the system catalogs. If lock is true, it locks the registry rows
+// until the end of the transaction, and the registry must exist.
 func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error) {
-	f := newFacts(n)
-	if s.database == s.i.cfg.RegistryDatabase {
-		if err := s.readRecords(ctx, f, lock); err != nil {
-			return nil, err
-		}
+	rows, err := s.registryRows(ctx, n, lock)
+	if err != nil && (lock || !errors.Is(err, errNoRegistry)) {
+		return nil, err
 	}
-	all := f.all()
-	roles := make([]string, len(all))
-	for i := range all {
-		roles[i] = all[i].names.Role
-	}
-	system := []string{"postgres", "template0", "template1", s.i.cfg.Database, s.i.cfg.RegistryDatabase}
-	_, err := rows(ctx, s, OpRead, n.Database, factsSQL, []any{roles, n.Database, s.setOption()}, func(row pgx.CollectableRow) (*Facts, error) {
-		f := all[0]
-		all = all[1:]
-		r, d, self := RoleFacts{}, DatabaseFacts{}, false
-		err := row.Scan(&f.Time, &r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
-			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.CType, &d.LocaleProvider, &d.ConnectionLimit, &d.AllowConnections,
-			&d.Template, &d.PublicPrivileges, &f.ActsAsOwner, &self, &r.SessionsActAsOwner, &f.FewConnections)
-		f.Server = s.server()
-		f.system = slices.Contains(system, n.Database)
-		owns := d.OID != 0 && d.OwnerOID == r.OID
-		f.protected = map[Kind]bool{
-			KindDatabase: d.Template || f.system,
-			KindRole:     self || len(r.Privileges) > 0 || !owns && (f.names.Role == n.Role || !r.SessionsActAsOwner),
-		}
+	system := slices.Contains([]string{"postgres", "template0", "template1", s.i.cfg.Database, s.i.cfg.RegistryDatabase}, n.Database)
+	all, err := collect(ctx, s, n.Database, factsSQL, []any{n.roles(), n.Database, s.setOption()}, func(row pgx.CollectableRow) (*Facts, error) {
+		f := &Facts{Server: s.server(), names: Names{Database: n.Database}, systemDatabase: system}
+		r, d, isManager := RoleFacts{}, DatabaseFacts{}, false
+		err := row.Scan(&f.Time, &f.names.Role, &r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
+			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections,
+			&d.Template, &d.PublicPrivileges, &f.ManagerIsMember, &isManager, &r.SessionsActAsOwner, &f.FewConnections)
+		ofDatabase := d.OID != 0 && d.OwnerOID == r.OID || f.names.Role == n.Second && r.SessionsActAsOwner
+		f.protectedRole = isManager || len(r.Privileges) > 0 || !ofDatabase
+		f.RoleRow, f.DatabaseRow = rows[KindRole][f.names.Role], rows[KindDatabase][n.Database]
 		if r.OID != 0 {
 			f.Role = &r
 		}
@@ -233,19 +219,36 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 		}
 		return f, err
 	})
-	if err != nil {
-		return nil, err
+	if err != nil || len(all) != len(n.roles()) {
+		return nil, cmp.Or(err, errorf(ErrUntrusted, "cannot read facts of %q: the answer of the server is invalid", n.Database))
 	}
-	f.FewConnections = f.FewConnections || f.Second != nil && f.Second.FewConnections
+	f := all[0]
+	if n.Second != "" {
+		f.Second = all[1]
+		f.FewConnections = f.FewConnections || f.Second.FewConnections
+	}
 	return f, nil
 }
 
-// all returns the facts of the owner role and of the second login.
-func (f *Facts) all() []*Facts {
-	if f.Second == nil {
-		return []*Facts{f}
+// registryRows reads the rows of the names, by kind and name.
+func (s *session) registryRows(ctx context.Context, n Names, lock bool) (map[Kind]map[string]*RegistryRow, error) {
+	if s.database != s.i.cfg.RegistryDatabase {
+		return nil, errNoRegistry
 	}
-	return []*Facts{f, f.Second}
+	sql, rows := registrySQL, map[Kind]map[string]*RegistryRow{KindRole: {}, KindDatabase: {}}
+	if lock {
+		sql += " FOR UPDATE"
+	}
+	_, err := collect(ctx, s, n.Database, sql, []any{n.roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
+		r := &RegistryRow{}
+		err := row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
+			&r.Owner.Name, &r.Owner.Holder, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.CreatedAt, &r.Abandoned)
+		if byName := rows[r.Kind]; byName != nil {
+			byName[r.Name] = r
+		}
+		return r, err
+	})
+	return rows, err
 }
 
 // setOption is the privilege of pg_has_role that allows SET ROLE. Since PostgreSQL 16 a member can
@@ -258,108 +261,75 @@ func (s *session) setOption() string {
 }
 
 func (s *session) server() ServerFacts {
-	return ServerFacts{Version: s.version, Identity: s.identity, ReadOnly: s.readOnly(), TLSVersion: s.tlsVersion()}
-}
-
-// readRecords reads the records. There are none if the registry does not exist.
-func (s *session) readRecords(ctx context.Context, f *Facts, lock bool) error {
-	sql := recordsSQL
-	if lock {
-		sql += " FOR UPDATE"
+	c, f := s.conn.PgConn(), ServerFacts{Version: s.version, Identity: s.identity}
+	f.ReadOnly = c.ParameterStatus("in_hot_standby") == "on" || c.ParameterStatus("default_transaction_read_only") == "on"
+	if t, ok := c.Conn().(*tls.Conn); ok {
+		f.TLSVersion = tls.VersionName(t.ConnectionState().Version)
 	}
-	roles := []string{f.names.Role}
-	if f.Second != nil {
-		roles = append(roles, f.Second.names.Role)
-	}
-	records, err := rows(ctx, s, OpRead, f.names.Database, sql, []any{roles, f.names.Database}, func(row pgx.CollectableRow) (*Record, error) {
-		r := &Record{}
-		err := row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
-			&r.Owner.Name, &r.Owner.Holder, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.CreatedAt, &r.UpdatedAt, &r.Abandoned)
-		return r, err
-	})
-	if hasCode(err, "42P01", "3F000") {
-		return nil
-	}
-	for _, r := range records {
-		switch {
-		case r.Kind == KindDatabase:
-			f.DatabaseRecord = r
-		case r.Name == f.names.Role:
-			f.RoleRecord = r
-		default:
-			f.Second.RoleRecord = r
-		}
-	}
-	return err
+	return f
 }
 
 // Retained reports whether the previous owner of the database or of a role retained it.
 func (f *Facts) Retained() bool {
-	return slices.ContainsFunc(f.records(), func(r *Record) bool { return r.State == StateRetained })
+	return slices.ContainsFunc(f.rows(), func(r *RegistryRow) bool { return r.State == StateRetained })
 }
 
-// records returns the records that exist.
-func (f *Facts) records() []*Record {
-	all := []*Record{f.RoleRecord, f.DatabaseRecord}
+// rows returns the registry rows that exist.
+func (f *Facts) rows() []*RegistryRow {
+	all := []*RegistryRow{f.RoleRow, f.DatabaseRow}
 	if f.Second != nil {
-		all = append(all, f.Second.RoleRecord)
+		all = append(all, f.Second.RoleRow)
 	}
-	return slices.DeleteFunc(all, func(r *Record) bool { return r == nil })
+	return slices.DeleteFunc(all, func(r *RegistryRow) bool { return r == nil })
 }
 
-// DecideDatabase returns the decision about the database.
-func (f *Facts) DecideDatabase(o Owner, c Consents) Decision {
-	q := f.question(KindDatabase, o, c)
-	q.Record = f.DatabaseRecord
-	if f.Database != nil {
-		q.OID = f.Database.OID
-		// The database belongs to the recorded role of the same owner. The package documentation
-		// explains why that is a proof.
-		q.Proven = f.DatabaseRecord != nil && f.RoleRecord != nil && f.DatabaseRecord.Owner == f.RoleRecord.Owner &&
-			f.RoleRecord.OID != 0 && f.RoleRecord.OID == f.Database.OwnerOID && f.RoleRecord.ServerIdentity == f.Server.Identity
-	}
-	return Decide(q)
-}
-
-// DecideRole returns the decision about the role.
-func (f *Facts) DecideRole(o Owner, c Consents) Decision {
-	q := f.question(KindRole, o, c)
-	q.Record = f.RoleRecord
-	if f.Role != nil {
-		q.OID = f.Role.OID
-	}
-	return Decide(q)
-}
-
-func (f *Facts) question(k Kind, o Owner, c Consents) Question {
-	return Question{Kind: k, Owner: o, Database: f.names.Database, Consents: c, ServerIdentity: f.Server.Identity, Protected: f.protected[k],
-		System: f.system && k == KindDatabase}
-}
-
-// Preflight returns an error if Reserve would fail: a ConflictError, a DataLostError or an
-// IdentityChangedError.
-func (f *Facts) Preflight(o Owner, c Consents) error {
-	if err := f.DecideDatabase(o, c).Err(KindDatabase, f.names.Database); err != nil {
-		return err
-	}
-	for _, r := range f.all() {
-		if err := r.DecideRole(o, c).Err(KindRole, r.names.Role); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Err returns nil if the object can be created, changed or adopted.
-func (d Decision) Err(k Kind, name string) error {
-	switch {
-	case d.Verdict != Free && d.Verdict != Ours && d.Verdict != Adoptable:
-		return &ConflictError{Kind: k, Name: name, Decision: d}
-	case d.Condition == Replaced && !d.Adopt:
-		return &IdentityChangedError{Kind: k, Name: name}
-	case d.Condition == Lost && k == KindDatabase && !d.Recreate:
-		return &DataLostError{Database: name}
-	default:
+// DatabaseDrift returns the sorted names of the properties that differ from the spec. It returns
+// nil if the database does not exist.
+func (f *Facts) DatabaseDrift(d DatabaseSpec) []string {
+	if f.Database == nil {
 		return nil
 	}
+	names := []string{}
+	add := func(drift bool, name string) {
+		if drift {
+			names = append(names, name)
+		}
+	}
+	add(!f.Database.AllowConnections, "allowConnections")
+	add(f.Database.ConnectionLimit != d.ConnectionLimit, "connectionLimit")
+	add(!f.ManagerIsMember, "membership")
+	add(f.Database.Owner != f.names.Role, "owner")
+	add(len(f.Database.PublicPrivileges) > 0, "publicPrivileges")
+	return names
+}
+
+// RoleDrift returns the names of the attributes that differ from the spec. It returns nil if the
+// role does not exist.
+func (f *Facts) RoleDrift(spec RoleSpec) []string {
+	if f.Role == nil {
+		return nil
+	}
+	names, _ := f.Role.changes(spec)
+	if spec.ActsAs != "" && (!f.Role.SessionsActAsOwner || !f.ManagerIsMember) {
+		names = append(names, "membership")
+	}
+	return names
+}
+
+// changes returns the attributes that differ from the spec, and their clauses for ALTER ROLE. Others
+// must not be in the statement, because some of them need a superuser even without a change.
+func (f *RoleFacts) changes(spec RoleSpec) (names, clauses []string) {
+	add := func(differs bool, name, clause string) {
+		if differs {
+			names, clauses = append(names, name), append(clauses, clause)
+		}
+	}
+	for _, p := range f.Privileges {
+		add(true, p, "NO"+p)
+	}
+	add(f.ConnectionLimit != spec.ConnectionLimit, "connectionLimit", fmt.Sprintf("CONNECTION LIMIT %d", spec.ConnectionLimit))
+	add(f.ValidUntil != nil && !spec.KeepLogin, "expires", "VALID UNTIL 'infinity'")
+	add(!f.Inherit, "inherit", "INHERIT")
+	add(!f.Login && !spec.KeepLogin, "login", "LOGIN")
+	return names, clauses
 }

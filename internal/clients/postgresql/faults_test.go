@@ -2,6 +2,7 @@ package postgresql
 
 import (
 	"context"
+	"errors"
 	"net"
 	"os"
 	"path/filepath"
@@ -19,14 +20,14 @@ func TestServerDown(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("restart")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "restart", pg.Restart(ctx))
 		_, err := i.Observe(ctx, c.Names)
 		must(t, "Observe after a restart", err)
 
 		pg.Stop()
 		for what, err := range everything(ctx, i, c) {
-			if !IsUnreachable(err) || !strings.Contains(err.Error(), pg.address()) {
+			if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), pg.address()) {
 				t.Errorf("%s on a stopped server: %v", what, err)
 			}
 		}
@@ -44,7 +45,7 @@ func TestServerStarting(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("starting")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		pg.standby(t)
 		pg.Options.Conf["hot_standby"] = "off"
 		starting, stop := context.WithCancel(ctx)
@@ -56,7 +57,7 @@ func TestServerStarting(t *testing.T) {
 		var err error
 		for !hasCode(err, "57P03") && ctx.Err() == nil {
 			_, err = i.Observe(ctx, c.Names)
-			if !IsUnreachable(err) {
+			if !errors.Is(err, ErrUnreachable) {
 				t.Fatalf("want an unreachable server, got %v", err)
 			}
 		}
@@ -75,7 +76,7 @@ func TestHotStandby(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("standby")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		pg.super(t, "postgres", "GRANT CONNECT ON DATABASE standby TO PUBLIC", "ALTER ROLE standby CONNECTION LIMIT 3") // Drift, so that there is something to write.
 		pg.standby(t)
 		must(t, "restart", pg.Restart(ctx))
@@ -87,14 +88,14 @@ func TestHotStandby(t *testing.T) {
 		if !f.Server.ReadOnly || !p.ReadOnly {
 			t.Error("a standby was not noticed")
 		}
-		must(t, "login", i.CheckLogin(ctx, c.Role, hostile, c.Database))
+		must(t, "login", i.checkLogin(ctx, c.Role, testPassword, c.Database))
 		for what, err := range everything(ctx, i, c) {
-			if !IsReadOnly(err) || !strings.Contains(err.Error(), "25006") {
+			if !errors.Is(err, ErrReadOnly) || !strings.Contains(err.Error(), "25006") {
 				t.Errorf("%s on a standby: %v", what, err)
 			}
 		}
 		pg.super(t, "postgres", "SELECT pg_promote()")
-		must(t, "ensure after a failover", ensure(ctx, i, c, hostile))
+		must(t, "ensure after a failover", ensure(ctx, i, c, testPassword))
 		if f, err = i.Observe(ctx, c.Names); err != nil || f.Server.ReadOnly || len(f.DatabaseDrift(anyDatabase)) > 0 {
 			t.Errorf("after a failover: %v, drift %v", err, f.DatabaseDrift(anyDatabase))
 		}
@@ -108,10 +109,10 @@ func TestServerSlow(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, "listen", err)
 	t.Cleanup(func() { _ = l.Close() }) // The kernel accepts connections, but nothing reads from them.
-	i := open(t, Config{Host: "localhost", HostAddr: "127.0.0.1", Port: l.Addr().(*net.TCPAddr).Port, Username: "u", Password: hostile})
+	i := open(t, Config{Host: "localhost", HostAddr: "127.0.0.1", Port: l.Addr().(*net.TCPAddr).Port, Username: "u", Password: testPassword})
 	short, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
 	defer cancel()
-	if _, err := i.Probe(short); !IsUnreachable(err) || !strings.Contains(err.Error(), "did not answer in time") {
+	if _, err := i.Probe(short); !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), "did not answer in time") {
 		t.Errorf("a silent server: %v", err)
 	}
 
@@ -119,7 +120,7 @@ func TestServerSlow(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins], func(c *Config) { c.MaxConnections = 2 })
 		c := reservation("slow")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		holder := pg.connect(t, defaultRegistry)
 		for _, sql := range []string{"BEGIN", "LOCK TABLE terdut_registry.object"} {
 			_, err := holder.Exec(ctx, sql)
@@ -128,13 +129,13 @@ func TestServerSlow(t *testing.T) {
 		short, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 		defer cancel()
 		for what, err := range everything(short, i, c) {
-			if !IsUnreachable(err) && !IsTooManyConnections(err) {
+			if !errors.Is(err, ErrUnreachable) && !errors.Is(err, ErrTooManyConnections) {
 				t.Errorf("%s on a slow server: %v", what, err)
 			}
 		}
 		_, err := holder.Exec(ctx, "ROLLBACK")
 		must(t, "ROLLBACK", err)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "remove", remove(ctx, i, c))
 	})
 }
@@ -142,9 +143,9 @@ func TestServerSlow(t *testing.T) {
 // TestPredicates verifies the SQLSTATEs of each predicate.
 func TestPredicates(t *testing.T) {
 	predicates := map[string]func(error) bool{
-		"InUse": IsInUse, "NotFound": IsNotFound, "InsufficientPrivilege": IsInsufficientPrivilege, "ReadOnly": IsReadOnly,
-		"TooManyConnections": IsTooManyConnections, "LoginRejected": IsLoginRejected, "Unreachable": IsUnreachable,
-		"ExtensionUnavailable": IsExtensionUnavailable, "Untrusted": IsUntrusted, "Unsupported": IsUnsupported,
+		"InUse": inClass(ErrInUse), "NotFound": inClass(ErrNotFound), "InsufficientPrivilege": inClass(ErrInsufficientPrivilege), "ReadOnly": inClass(ErrReadOnly),
+		"TooManyConnections": inClass(ErrTooManyConnections), "LoginRejected": inClass(ErrLoginRejected), "Unreachable": inClass(ErrUnreachable),
+		"ExtensionUnavailable": inClass(ErrExtensionUnavailable), "Untrusted": inClass(ErrUntrusted), "Unsupported": inClass(ErrUnsupported),
 	}
 	cases := map[string]string{
 		"53300": "TooManyConnections", "57P03": "Unreachable", "57P01": "Unreachable", "57P02": "Unreachable", "08006": "Unreachable",
@@ -185,8 +186,8 @@ func TestRetryable(t *testing.T) {
 		"Full":          {code: "53300", message: "too many clients already", want: false},
 	}
 	for name, tc := range cases {
-		if got := IsRetryable(i.wrap(OpCreateDatabase, "x", &pgconn.PgError{Code: tc.code, Message: tc.message})); got != tc.want {
-			t.Errorf("%s: IsRetryable is %t", name, got)
+		if got := isRetryable(i.wrap(OpCreateDatabase, "x", &pgconn.PgError{Code: tc.code, Message: tc.message})); got != tc.want {
+			t.Errorf("%s: isRetryable is %t", name, got)
 		}
 	}
 }
@@ -196,8 +197,8 @@ func everything(ctx context.Context, i *Instance, c Reservation) map[string]erro
 	changed := c
 	changed.DeletionPolicy = "Retain"
 	_, reserve := i.Reserve(ctx, changed)
-	_, role := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: hostile})
-	_, database := i.EnsureDatabase(ctx, c, anyDatabase)
+	role := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: testPassword})
+	database := i.EnsureDatabase(ctx, c, anyDatabase)
 	_, dropRole := i.DropRole(ctx, c)
 	return map[string]error{
 		"Reserve": reserve, "EnsureRole": role, "EnsureDatabase": database, "RecordCredential": i.RecordCredential(ctx, c, "9"),

@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -20,7 +21,7 @@ func TestGrants(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("grants")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		f, err := i.Observe(ctx, c.Names)
 		must(t, "Observe", err)
 
@@ -34,12 +35,12 @@ func TestGrants(t *testing.T) {
 		}
 		if automatic != "" { // The management role is a member without SET or INHERIT.
 			pg.super(t, "postgres", "SET ROLE terdut_admin", "REVOKE SET OPTION FOR grants FROM terdut_admin")
-			if f, err = i.Observe(ctx, c.Names); err != nil || f.ActsAsOwner {
+			if f, err = i.Observe(ctx, c.Names); err != nil || f.ManagerIsMember {
 				t.Errorf("a member without SET counts as one with it: %v", err)
 			}
-			must(t, "ensure", ensure(ctx, i, c, hostile))
+			must(t, "ensure", ensure(ctx, i, c, testPassword))
 			pg.super(t, "postgres", "SET ROLE terdut_admin", "REVOKE INHERIT OPTION FOR grants FROM terdut_admin")
-			must(t, "ensure", ensure(ctx, i, c, hostile))
+			must(t, "ensure", ensure(ctx, i, c, testPassword))
 			if diff := cmp.Diff(automatic+granted, memberships()); diff != "" {
 				t.Errorf("grants after repair: -want, +got:\n%s", diff)
 			}
@@ -58,20 +59,20 @@ func TestUnmanagedRole(t *testing.T) {
 		pg.super(t, "postgres", `CREATE ROLE another LOGIN CREATEDB CREATEROLE`, `SET ROLE another`, `CREATE ROLE legacy LOGIN`, `RESET ROLE`,
 			`CREATE DATABASE legacy OWNER legacy`)
 		c := reservation("legacy")
-		c.Consents.Adoptions = []Adoption{{Database: "legacy", From: Unregistered, To: "ns/legacy"}}
-		err := ensure(ctx, i, c, hostile)
+		c.AdoptionRules.Adoptions = []Adoption{{Database: "legacy", From: Unregistered, To: "ns/legacy"}}
+		err := ensure(ctx, i, c, testPassword)
 		f, observeErr := i.Observe(ctx, c.Names)
 		must(t, "Observe", observeErr)
 		if f.Server.Version >= 160000 {
 			for range 2 { // A retry has the same result.
-				if !IsInsufficientPrivilege(err) || !strings.Contains(err.Error(), `missing privilege: ADMIN OPTION on role "legacy"`) {
+				if !errors.Is(err, ErrInsufficientPrivilege) || !strings.Contains(err.Error(), `missing privilege: ADMIN OPTION on role "legacy"`) {
 					t.Errorf("want an error for the missing ADMIN OPTION, got %v", err)
 				}
-				err = ensure(ctx, i, c, hostile)
+				err = ensure(ctx, i, c, testPassword)
 			}
-			_, databaseErr := i.EnsureDatabase(ctx, c, anyDatabase)
+			databaseErr := i.EnsureDatabase(ctx, c, anyDatabase)
 			for _, err := range []error{databaseErr, i.DropDatabase(ctx, c, true)} {
-				if !IsInsufficientPrivilege(err) || !strings.Contains(MissingPrivilege(err), `ADMIN OPTION on role "legacy"`) {
+				if !errors.Is(err, ErrInsufficientPrivilege) || !strings.Contains(missingPrivilege(err), `ADMIN OPTION on role "legacy"`) {
 					t.Errorf("want an error for the missing ADMIN OPTION, got %v", err)
 				}
 			}
@@ -80,7 +81,7 @@ func TestUnmanagedRole(t *testing.T) {
 			}
 			// The documented grant. The management role grants itself INHERIT and SET.
 			pg.super(t, "postgres", `GRANT legacy TO terdut_admin WITH ADMIN TRUE, INHERIT FALSE, SET FALSE`)
-			err = ensure(ctx, i, c, hostile)
+			err = ensure(ctx, i, c, testPassword)
 		}
 		must(t, "ensure", err)
 		must(t, "remove", remove(ctx, i, c))
@@ -95,16 +96,16 @@ func TestAutomaticGrantRevoked(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("tidy")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		pg.super(t, "postgres", "REVOKE tidy FROM terdut_admin CASCADE")
-		_, err := i.EnsureDatabase(ctx, c, anyDatabase)
+		err := i.EnsureDatabase(ctx, c, anyDatabase)
 		for _, err := range []error{err, i.DropDatabase(ctx, c, true)} {
-			if !IsInsufficientPrivilege(err) || !strings.Contains(MissingPrivilege(err), `ADMIN OPTION on role "tidy"`) {
+			if !errors.Is(err, ErrInsufficientPrivilege) || !strings.Contains(missingPrivilege(err), `ADMIN OPTION on role "tidy"`) {
 				t.Errorf("want an error for the missing ADMIN OPTION, got %v", err)
 			}
 		}
 		pg.super(t, "postgres", "GRANT tidy TO terdut_admin WITH ADMIN OPTION")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "remove", remove(ctx, i, c))
 	})
 }
@@ -115,7 +116,7 @@ func TestDocumentedGrants(t *testing.T) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]
 		pg.super(t, "postgres", "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC", "REVOKE EXECUTE ON FUNCTION pg_control_system() FROM PUBLIC")
-		if _, err := open(t, cfg).Probe(ctx); !IsInsufficientPrivilege(err) || !strings.Contains(MissingPrivilege(err), "CONNECT") {
+		if _, err := open(t, cfg).Probe(ctx); !errors.Is(err, ErrInsufficientPrivilege) || !strings.Contains(missingPrivilege(err), "CONNECT") {
 			t.Errorf("without CONNECT: %v", err)
 		}
 		pg.super(t, "postgres", pg.part(2))

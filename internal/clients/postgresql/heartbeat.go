@@ -2,179 +2,183 @@ package postgresql
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
 )
 
 const (
 	// HeartbeatInterval is the interval between calls of Beat.
 	HeartbeatInterval = time.Minute
-	// checkValid is how long a successful check is valid.
-	checkValid = 3 * HeartbeatInterval
-	// refusalValid is how long a restored copy is refused without another check.
-	refusalValid = 30 * time.Second
-	// silentBeats is the number of times that a process finds the same heartbeat before it records
-	// the next one. A copy starts with the heartbeat of the original. In this time the original
-	// records its next one, so the copy is refused and not the original.
+	// CheckCopy caches its result for these durations.
+	successTTL, refusalTTL = 3 * HeartbeatInterval, 30 * time.Second
+	// silentBeats is how often a process must find the same heartbeat again before it writes one.
 	silentBeats = 2
 )
 
 // A Heartbeat lets a cluster recognise that it is a restored copy. A copy has the same identities
-// as the original, so the records of the registry cannot distinguish them.
+// as the original, so the owners in the registry cannot distinguish them.
 //
-// The cluster stores Next before it records it in the registry. So the registry always has Last or
-// Next, even after an interruption. A copy has the heartbeat of its backup and finds a newer one in
-// the registry, even if the original is down. If the registry has an older one, the registry was
-// restored.
-type Heartbeat struct {
-	// Last is the last heartbeat that was recorded.
+// The cluster stores Next in its provider config before it writes it to the registry. So the
+// registry always has Last or Next, even after an interruption. A copy has the heartbeat of its
+// backup and finds a newer one in the registry, even if the original is down.
+type Heartbeat struct{ Last, Next time.Time }
+
+// A RestoredCopyError means that another cluster with the same identity uses the server, so that
+// one of the two is a restored copy.
+type RestoredCopyError struct {
+	// Last is the time when the other cluster was last active.
 	Last time.Time
-	// Next is the next heartbeat to record, or zero before the cluster has stored one.
-	Next time.Time
+	// Active is true if that was less than 5 minutes ago.
+	Active bool
 }
 
-// lastCheck is the state of the heartbeat in this process.
-type lastCheck struct {
-	lock   chan struct{} // Has a value while the other fields are in use.
+func (e *RestoredCopyError) Error() string {
+	const s = "another cluster with the same identity uses this server, so one of the two is a restored copy. This cluster does not change the server"
+	if e.Active {
+		return s + " while the other one is active"
+	}
+	// The API server stores whole seconds.
+	last := e.Last.UTC().Truncate(time.Second).Add(time.Second).Format(time.RFC3339)
+	return fmt.Sprintf("%s. The other one was last active at %s: if it does not exist any more, set spec.takeOver of the provider config to that time",
+		s, last)
+}
+
+// Unwrap returns ErrRestoredCopy.
+func (e *RestoredCopyError) Unwrap() error { return ErrRestoredCopy }
+
+// A heartbeatRow is the heartbeat of a provider config in the registry.
+type heartbeatRow struct {
+	beat, writtenAt time.Time
+	active          bool // It was written in the last 5 minutes.
+}
+
+// A heartbeatMonitor is what this process knows about the heartbeat.
+type heartbeatMonitor struct {
+	lock   chan struct{} // A semaphore for the other fields.
 	stored Heartbeat
-	// found is the heartbeat in the last call of Beat, and again is the number of times that it was
-	// found before.
-	found time.Time
-	again int
-	// refused is the result of the last check, which is valid until the given time.
-	refused error
-	until   time.Time
+	// seen is the last heartbeat that Beat found or wrote. It is known even if another client has
+	// reverted the status of the config. repeats is how often no other process has changed it.
+	seen    time.Time
+	repeats int
+	// refusal is the cached result of CheckCopy.
+	refusal error
+	expiry  time.Time
 }
 
-// Beat records the next heartbeat of the cluster. It takes the stored heartbeat and returns the one
-// to store now. It returns a RestoredCopyError if another cluster with the same identity uses the
-// server.
+type heartbeatState int
+
+const (
+	inSync heartbeatState = iota
+	storeBehind
+	restoredCopy
+)
+
+// state compares the registry with the stored heartbeat. The first matching line applies:
+//
+//	the heartbeat in the registry is          state          Beat
+//	Last, or older (a restored registry)      inSync         writes Next
+//	Next, or known to this process            storeBehind    returns it as Last
+//	of an active cluster                      restoredCopy   fails
+//	unknown, and the config has none          storeBehind    returns it as Last
+//	written before Config.TakeOver            storeBehind    returns it as Last
+//	of an inactive cluster                    restoredCopy   fails
+func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeatState {
+	switch {
+	case !row.beat.After(m.stored.Last):
+		return inSync
+	case row.beat.Equal(m.stored.Next), row.beat.Equal(m.seen):
+		return storeBehind
+	case row.active:
+		return restoredCopy
+	case m.stored.Next.IsZero(), !row.writtenAt.After(takeOver):
+		return storeBehind
+	default:
+		return restoredCopy
+	}
+}
+
+// Beat takes the stored heartbeat, writes the next one, and returns the one to store now. It fails
+// like CheckCopy.
 func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error) {
-	if err := i.wait(ctx, i.check.lock, i.cfg.RegistryDatabase); err != nil {
+	m := &i.heartbeat
+	if err := i.wait(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
 		return stored, err
 	}
-	defer func() { <-i.check.lock }()
-	i.check.stored = stored
-	next, err := i.beat(ctx, true)
-	if hasCode(err, "42P01") {
-		err = i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) error {
-			_, err := s.exec(ctx, OpHeartbeat, s.database, createHeartbeatsSQL)
+	defer func() { <-m.lock }()
+	m.stored = stored
+	state, current, err := i.readHeartbeat(ctx)
+	if err != nil || current.Next.IsZero() {
+		return stored, err
+	}
+	m.repeats++
+	if !current.Last.Equal(m.seen) {
+		m.seen, m.repeats = current.Last, 0
+	}
+	if state == storeBehind {
+		return current, nil
+	}
+	// A copy starts with the heartbeat of the original. While it waits here, the original writes
+	// its next one. So the copy is refused, and not the original.
+	if m.repeats < silentBeats {
+		return stored, nil
+	}
+	written := false
+	err = i.inRegistry(ctx, func(s *session) error {
+		if err := s.hook(ctx, OpHeartbeat, s.database); err != nil {
 			return err
-		})
-		if hasCode(err, "3F000") {
-			err = nil // The registry database is empty. The first database creates the registry.
 		}
+		tag, err := s.conn.Exec(ctx, `INSERT INTO `+heartbeatTable+` AS h (config, beat) VALUES ($1, $2)
+			ON CONFLICT (config) DO UPDATE SET beat = excluded.beat, updated_at = now() WHERE h.beat = $3`, i.cfg.UID, stored.Next, current.Last)
+		written = tag.RowsAffected() > 0 // Otherwise, another process of the provider was faster.
+		return i.wrap(OpHeartbeat, s.database, err)
+	})
+	if err != nil || !written {
 		return stored, err
 	}
-	return next, err
+	m.seen = stored.Next
+	return Heartbeat{Last: stored.Next, Next: current.Next}, nil
 }
 
 // CheckCopy returns a RestoredCopyError if another cluster with the same identity uses the server.
 // It reads the registry only if there was no heartbeat for some minutes.
 func (i *Instance) CheckCopy(ctx context.Context) error {
+	m := &i.heartbeat
 	if i.cfg.UID == "" {
 		return nil
 	}
-	if err := i.wait(ctx, i.check.lock, i.cfg.RegistryDatabase); err != nil {
+	if err := i.wait(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
 		return err
 	}
-	defer func() { <-i.check.lock }()
-	if time.Now().Before(i.check.until) {
-		return i.check.refused
+	defer func() { <-m.lock }()
+	if time.Now().Before(m.expiry) {
+		return m.refusal
 	}
-	_, err := i.beat(ctx, false)
-	if hasCode(err, "42P01") {
-		return nil // No cluster has recorded a heartbeat.
-	}
+	_, _, err := i.readHeartbeat(ctx)
 	return err
 }
 
-// permit returns an error if a reservation is invalid, or if this cluster is a restored copy. Each
-// change calls it first.
-func (i *Instance) permit(ctx context.Context, c Reservation) error {
-	if err := c.validate(); err != nil {
-		return err
-	}
-	return i.CheckCopy(ctx)
-}
+// heartbeatSQL reads a heartbeatRow and proposes the next heartbeat, by the clock of the server.
+// That is later than the previous one, even if the clock was set back. The random part makes the
+// heartbeats of a copy differ from those of the original.
+const heartbeatSQL = `SELECT coalesce(max(beat), 'epoch'), coalesce(max(updated_at), 'epoch'), coalesce(max(updated_at) > now() - interval '5 minutes', false),
+	greatest(clock_timestamp(), max(beat), $2::timestamptz) + (1 + random() * 1000000) * interval '1 microsecond'
+	FROM ` + heartbeatTable + ` WHERE config = $1`
 
-// beat checks the heartbeat and saves the result for CheckCopy.
-func (i *Instance) beat(ctx context.Context, record bool) (Heartbeat, error) {
-	c := &i.check
-	next := c.stored
-	err := i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) (err error) {
-		next, err = s.beat(ctx, c, record)
-		return err
+// readHeartbeat returns the state, and the heartbeat of the registry with a new Next. Without a
+// registry, that heartbeat is zero. It caches the result for CheckCopy.
+func (i *Instance) readHeartbeat(ctx context.Context) (heartbeatState, Heartbeat, error) {
+	m, row, next := &i.heartbeat, heartbeatRow{}, time.Time{}
+	err := i.inRegistry(ctx, func(s *session) error {
+		return s.scan(ctx, s.database, heartbeatSQL, []any{i.cfg.UID, m.stored.Next}, &row.beat, &row.writtenAt, &row.active, &next)
 	})
-	if hasCode(err, "3D000") {
-		err = nil // There is no registry, so no other cluster uses the server.
+	if err != nil && !errors.Is(err, errNoRegistry) {
+		return 0, Heartbeat{}, err
 	}
-	switch {
-	case err == nil:
-		c.until, c.refused = time.Now().Add(checkValid), nil
-	case IsRestoredCopy(err):
-		c.until, c.refused = time.Now().Add(refusalValid), err
+	state := m.state(row, i.cfg.TakeOver)
+	m.refusal, m.expiry = nil, time.Now().Add(successTTL)
+	if state == restoredCopy {
+		m.refusal, m.expiry = &RestoredCopyError{Active: row.active, Last: row.writtenAt}, time.Now().Add(refusalTTL)
 	}
-	return next, err
-}
-
-const (
-	// This table is not in the migrations, because earlier releases work without it. Like the
-	// registry, it is for the owner of the schema and the members of that role. Any member can be the
-	// first to create it.
-	createHeartbeatsSQL = `DO $$ BEGIN
-		CREATE TABLE IF NOT EXISTS ` + heartbeatTable + ` (
-			config text PRIMARY KEY,
-			beat timestamptz NOT NULL,
-			updated_at timestamptz NOT NULL DEFAULT now());
-		EXECUTE (SELECT format('GRANT ALL ON ` + heartbeatTable + ` TO %I', pg_get_userbyid(nspowner))
-			FROM pg_namespace WHERE nspname = '` + registrySchema + `');
-	END $$`
-
-	// Only the clock of the server is used. Each heartbeat is later than the previous one, even if
-	// that clock was set back. The random part makes the heartbeats of a copy differ from those of the
-	// original.
-	readHeartbeatSQL = `SELECT coalesce(max(beat), 'epoch'), coalesce(max(updated_at), 'epoch'), coalesce(max(updated_at) > now() - interval '5 minutes', false),
-		greatest(clock_timestamp(), max(beat), $2::timestamptz) + (1 + random() * 1000000) * interval '1 microsecond'
-		FROM ` + heartbeatTable + ` WHERE config = $1`
-
-	recordHeartbeatSQL = `INSERT INTO ` + heartbeatTable + ` AS h (config, beat) VALUES ($1, $2)
-		ON CONFLICT (config) DO UPDATE SET beat = excluded.beat, updated_at = now() WHERE h.beat = $3`
-)
-
-// beat checks the heartbeat in the registry, and returns the one to store. If record is true, it
-// also records the next one when it is due.
-func (s *session) beat(ctx context.Context, c *lastCheck, record bool) (Heartbeat, error) {
-	stored := c.stored
-	var last, updated, next time.Time
-	var active bool
-	_, err := s.row(ctx, OpRead, s.database, readHeartbeatSQL, []any{s.i.cfg.UID, stored.Next}, &last, &updated, &active, &next)
-	if err != nil {
-		return stored, err
-	}
-	// This process knows the last heartbeat that it found or recorded, even if another client has
-	// reverted the status of the config.
-	unknown := last.After(stored.Last) && !last.Equal(stored.Next) && !last.Equal(c.found)
-	// A cluster may have no stored heartbeat, for example after a downgrade. It continues if no
-	// other cluster is active.
-	if unknown && (active || !stored.Next.IsZero() && updated.After(s.i.cfg.TakeOver)) {
-		return stored, &RestoredCopyError{Active: active, Last: updated}
-	}
-	if !record {
-		return stored, nil
-	}
-	if c.again++; !last.Equal(c.found) {
-		c.found, c.again = last, 0
-	}
-	if last.After(stored.Last) {
-		return Heartbeat{Last: last, Next: next}, nil // The cluster must store it before it is recorded.
-	}
-	if c.again < silentBeats {
-		return stored, nil
-	}
-	n, err := s.exec(ctx, OpHeartbeat, s.database, recordHeartbeatSQL, s.i.cfg.UID, stored.Next, last)
-	if err != nil || n == 0 {
-		return stored, err // Another process of the provider was faster.
-	}
-	c.found = stored.Next
-	return Heartbeat{Last: stored.Next, Next: next}, nil
+	return state, Heartbeat{Last: row.beat, Next: next}, m.refusal
 }

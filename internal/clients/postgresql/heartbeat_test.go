@@ -19,7 +19,7 @@ func (h *stored) process(t *testing.T, c Config, mods ...func(*Config)) *Instanc
 	return open(t, c, mods...)
 }
 
-// beat records heartbeats, like a running provider.
+// beat registry rows heartbeats, like a running provider.
 func (h *stored) beat(t *testing.T, i *Instance) {
 	t.Helper()
 	for range silentBeats + 2 {
@@ -43,13 +43,14 @@ func refused(t *testing.T, h *stored, i *Instance, active bool) time.Time {
 	ctx := testContext(t)
 	c := reservation(h.uid)
 	_, reserve := i.Reserve(ctx, c)
-	_, role := i.EnsureRole(ctx, c, RoleSpec{Password: "other"})
-	_, database := i.EnsureDatabase(ctx, c, anyDatabase)
-	_, extensions := i.EnsureExtensions(ctx, c, hostile, nil)
+	role := i.EnsureRole(ctx, c, RoleSpec{Password: "other"})
+	database := i.EnsureDatabase(ctx, c, anyDatabase)
+	_, extensions := i.EnsureExtensions(ctx, c, testPassword, nil)
 	_, dropRole := i.DropRole(ctx, c)
 	_, beat := i.Beat(ctx, h.Heartbeat)
-	for _, err := range []error{reserve, role, database, extensions, dropRole, i.DropDatabase(ctx, c, true), i.Retain(ctx, c), i.RecordCredential(ctx, c, "9"), beat} {
-		if !IsRestoredCopy(err) {
+	for _, err := range []error{reserve, role, database, extensions, dropRole, i.DropDatabase(ctx, c, true), i.Retain(ctx, c),
+		i.RecordCredential(ctx, c, "9"), beat} {
+		if !errors.Is(err, ErrRestoredCopy) {
 			t.Errorf("a restored copy is not refused: %v", err)
 		}
 	}
@@ -73,7 +74,7 @@ func TestRestoredCopy(t *testing.T) {
 		ctx, cfg := testContext(t), pg.managers[admins]
 		original, c := &stored{uid: "copied"}, reservation("copied")
 		i := original.process(t, cfg)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		original.beat(t, i)
 		backup := *original
 		original.beat(t, i)
@@ -89,10 +90,10 @@ func TestRestoredCopy(t *testing.T) {
 		last = refused(t, &backup, backup.process(t, cfg), false)
 		restored, second := backup, backup
 		active := restored.process(t, cfg, takesOver)
-		must(t, "ensure", ensure(ctx, active, c, hostile))
+		must(t, "ensure", ensure(ctx, active, c, testPassword))
 		restored.beat(t, active)
 		restored.beat(t, restored.process(t, cfg))
-		if _, err := i.Beat(ctx, original.Heartbeat); !IsRestoredCopy(err) {
+		if _, err := i.Beat(ctx, original.Heartbeat); !errors.Is(err, ErrRestoredCopy) {
 			t.Errorf("the original does not notice that a copy has taken over: %v", err)
 		}
 		refused(t, original, i, true)
@@ -109,12 +110,12 @@ func TestCopyRightAfterBackup(t *testing.T) {
 		ctx, cfg := testContext(t), pg.managers[admins]
 		original, c := &stored{uid: "early copy"}, reservation("early copy")
 		i := original.process(t, cfg)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		original.beat(t, i)
 		backup := *original
 		restored := backup.process(t, cfg)
 		var err error
-		for n := 0; !IsRestoredCopy(err); n++ {
+		for n := 0; !errors.Is(err, ErrRestoredCopy); n++ {
 			if n == 10 {
 				t.Fatal("the copy is not refused")
 			}
@@ -137,7 +138,7 @@ func TestCopyWhileClockIsBehind(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		original := &stored{uid: "clock"}
 		i := original.process(t, pg.managers[admins])
-		must(t, "EnsureRegistry", i.EnsureRegistry(testContext(t)))
+		must(t, "ensureRegistry", i.ensureRegistry(testContext(t)))
 		original.beat(t, i)
 		original.Last, original.Next = original.Last.Add(time.Hour), original.Next.Add(time.Hour)
 		pg.super(t, defaultRegistry, "UPDATE terdut_registry.heartbeat SET beat = beat + interval '1 hour' WHERE config = 'clock'")
@@ -147,7 +148,7 @@ func TestCopyWhileClockIsBehind(t *testing.T) {
 			next, err := i.Beat(testContext(t), original.Heartbeat)
 			must(t, "Beat of the original", err)
 			original.Heartbeat = next
-			if next, err = restored.Beat(testContext(t), backup.Heartbeat); IsRestoredCopy(err) {
+			if next, err = restored.Beat(testContext(t), backup.Heartbeat); errors.Is(err, ErrRestoredCopy) {
 				return
 			}
 			must(t, "Beat of the copy", err)
@@ -193,9 +194,9 @@ func TestHeartbeatContinues(t *testing.T) {
 				pg.super(t, defaultRegistry, "DELETE FROM terdut_registry.heartbeat WHERE config = "+literal(h.uid))
 			},
 			"the server was not reachable for a long time": func(t *testing.T, h *stored) { pg.silence(t, h.uid) },
-			"an earlier release removes the stored heartbeat": func(t *testing.T, h *stored) {
+			"the status of the config is lost": func(t *testing.T, h *stored) {
 				h.Heartbeat = Heartbeat{}
-				if err := h.process(t, cfg).CheckCopy(testContext(t)); !IsRestoredCopy(err) {
+				if err := h.process(t, cfg).CheckCopy(testContext(t)); !errors.Is(err, ErrRestoredCopy) {
 					t.Errorf("a cluster without a heartbeat may be a copy while another one is active, got %v", err)
 				}
 				pg.silence(t, h.uid)
@@ -209,14 +210,15 @@ func TestHeartbeatContinues(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				h := &stored{uid: name}
 				i := h.process(t, cfg)
-				must(t, "EnsureRegistry", i.EnsureRegistry(testContext(t)))
+				must(t, "ensureRegistry", i.ensureRegistry(testContext(t)))
 				h.beat(t, i)
 				happens(t, h)
 				i = h.process(t, cfg)
 				must(t, "CheckCopy", i.CheckCopy(testContext(t)))
 				before := h.Last
 				h.beat(t, i)
-				if got := query[time.Time](t, pg, defaultRegistry, "SELECT beat FROM terdut_registry.heartbeat WHERE config = $1", name); !got.Equal(h.Last) || !got.After(before) {
+				if got := query[time.Time](t, pg, defaultRegistry, "SELECT beat FROM terdut_registry.heartbeat WHERE config = $1", name); !got.Equal(h.Last) ||
+					!got.After(before) {
 					t.Errorf("the registry has heartbeat %s, want %s, later than %s", got, h.Last, before)
 				}
 			})
@@ -249,12 +251,12 @@ func TestHeartbeatOfAnotherLogin(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		cfg := pg.managers[admins]
 		cfg.RegistryDatabase = "registry of two"
-		v, err := verifier(hostile)
+		v, err := Verifier(testPassword)
 		must(t, "verifier", err)
 		pg.super(t, "postgres", "CREATE ROLE second_admin LOGIN CREATEDB CREATEROLE IN ROLE terdut_admin PASSWORD "+literal(v))
 		one, two := &stored{uid: "first login"}, &stored{uid: "second login"}
 		first, second := one.process(t, cfg), two.process(t, cfg, func(c *Config) { c.Username = "second_admin" })
-		must(t, "EnsureRegistry", first.EnsureRegistry(testContext(t)))
+		must(t, "ensureRegistry", first.ensureRegistry(testContext(t)))
 		two.beat(t, second)
 		one.beat(t, first)
 		must(t, "CheckCopy", one.process(t, cfg).CheckCopy(testContext(t)))
@@ -267,7 +269,7 @@ func TestStoredHeartbeatIsReverted(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		h := &stored{uid: "reverted"}
 		i := h.process(t, pg.managers[admins])
-		must(t, "EnsureRegistry", i.EnsureRegistry(testContext(t)))
+		must(t, "ensureRegistry", i.ensureRegistry(testContext(t)))
 		h.beat(t, i)
 		old := h.Heartbeat
 		h.beat(t, i)

@@ -1,14 +1,18 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
 )
 
@@ -26,74 +30,62 @@ const (
 	firstBackoff = 20 * time.Millisecond
 )
 
-// A purpose is the use of a session. Stats has a count for each purpose.
+// A purpose is the use of a session.
 type purpose int
 
 const (
-	management purpose = iota
-	tenant
-	login
+	management purpose = iota // The management role in its own databases. Only these sessions are reused.
+	tenant                    // The management role in the database of a tenant.
+	login                     // A role of a tenant in its database.
 	purposes
 )
 
 // Stats has the connections and statements of an Instance since it was created.
 type Stats struct {
-	ManagementConnections, ManagementStatements uint64
-	TenantConnections, TenantStatements         uint64
-	LoginConnections, LoginStatements           uint64
+	ManagementConnections, TenantConnections, LoginConnections, Statements uint64
 	// Open is the current number of connections, including idle ones.
 	Open int
 }
 
-// An Instance is a server with the credentials of the management role. It is safe for concurrent
-// use.
+// An Instance is a server with the credentials of the management role, and a pool of connections.
+// It is safe for concurrent use.
 type Instance struct {
 	cfg Config
 	tls *tls.Config
-	// slots has a value for each management session that is used, and logins one for each other
-	// session. Logins have half of the connections, so that they do not replace idle management
-	// sessions: a new connection is expensive for the server.
-	slots, logins chan struct{}
+	// slots are semaphores for the sessions in use. Management sessions have half of the
+	// connections, so that logins do not evict them: a new connection is expensive for the server.
+	slots [purposes]chan struct{}
 
-	mu       sync.Mutex
-	idle     []*session
-	open     int
-	closed   bool
-	reaping  bool // True while a timer runs.
-	registry bool // True if the registry exists.
+	mu     sync.Mutex
+	idle   []*session // Sorted by idleSince.
+	open   int
+	closed bool
 
-	migrating   chan struct{} // Has a value during a migration of the registry.
-	check       lastCheck
+	registryLock   chan struct{} // A semaphore for the creation of the registry.
+	registryExists atomic.Bool
+
+	heartbeat   heartbeatMonitor
 	connections [purposes]atomic.Uint64
-	statements  [purposes]atomic.Uint64
+	statements  atomic.Uint64
 }
 
 // New validates the config and returns an Instance. It does not connect.
 func New(c Config) (*Instance, error) {
-	c, err := c.complete()
-	if err != nil {
+	if err := c.complete(); err != nil {
 		return nil, err
 	}
 	t, err := c.tlsConfig()
 	if err != nil {
 		return nil, err
 	}
-	i := &Instance{
-		cfg: c, tls: t, slots: make(chan struct{}, c.MaxConnections-c.MaxConnections/2), logins: make(chan struct{}, c.MaxConnections/2),
-		migrating: make(chan struct{}, 1), check: lastCheck{lock: make(chan struct{}, 1), stored: c.Heartbeat},
-	}
+	pooled, others := make(chan struct{}, c.MaxConnections-c.MaxConnections/2), make(chan struct{}, c.MaxConnections/2)
 	if c.MaxConnections == 1 {
-		i.logins = i.slots
+		others = pooled
 	}
-	return i, nil
-}
-
-// slotsFor returns the slots for sessions with the given purpose.
-func (i *Instance) slotsFor(p purpose) chan struct{} {
-	if p == management {
-		return i.slots
-	}
-	return i.logins
+	return &Instance{
+		cfg: c, tls: t, slots: [purposes]chan struct{}{management: pooled, tenant: others, login: others},
+		registryLock: make(chan struct{}, 1), heartbeat: heartbeatMonitor{lock: make(chan struct{}, 1), stored: c.Heartbeat},
+	}, nil
 }
 
 // Close closes the idle connections. It waits while all connections are busy. A reconcile can still
@@ -102,7 +94,7 @@ func (i *Instance) Close() {
 	i.mu.Lock()
 	i.closed = true
 	i.mu.Unlock()
-	i.reap(0)
+	i.closeIdle()
 }
 
 // Stats returns the connections and statements so far.
@@ -110,59 +102,116 @@ func (i *Instance) Stats() Stats {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return Stats{
-		ManagementConnections: i.connections[management].Load(), ManagementStatements: i.statements[management].Load(),
-		TenantConnections: i.connections[tenant].Load(), TenantStatements: i.statements[tenant].Load(),
-		LoginConnections: i.connections[login].Load(), LoginStatements: i.statements[login].Load(),
-		Open: i.open,
+		ManagementConnections: i.connections[management].Load(), TenantConnections: i.connections[tenant].Load(),
+		LoginConnections: i.connections[login].Load(), Statements: i.statements.Load(), Open: i.open,
 	}
 }
 
-// acquire returns a session. For management, it reuses an idle one. If the maximum is reached, it
-// closes an idle session to create another one. There always is one, because each slot has at most
-// one connection.
-func (i *Instance) acquire(ctx context.Context, p purpose, user, password, database string) (*session, error) {
-	slots := i.slotsFor(p)
-	if err := i.wait(ctx, slots, database); err != nil {
+// inRegistry runs f as the management role in the registry database.
+func (i *Instance) inRegistry(ctx context.Context, f func(*session) error) error {
+	return i.asManager(ctx, management, i.cfg.RegistryDatabase, f)
+}
+
+// read is like inRegistry, but uses Config.Database while there is no registry database.
+func (i *Instance) read(ctx context.Context, f func(*session) error) error {
+	err := i.inRegistry(ctx, f)
+	if errors.Is(err, errNoRegistry) {
+		return i.asManager(ctx, management, i.cfg.Database, f)
+	}
+	return err
+}
+
+// queryRegistry returns the rows of a query. Without a registry there are none.
+func queryRegistry[T any](ctx context.Context, i *Instance, to pgx.RowToFunc[T], sql string, args ...any) (out []T, err error) {
+	err = i.inRegistry(ctx, func(s *session) error {
+		out, err = collect(ctx, s, "registry", sql, args, to)
+		return err
+	})
+	if errors.Is(err, errNoRegistry) {
+		return nil, nil
+	}
+	return out, err
+}
+
+// asManager runs f as the management role.
+func (i *Instance) asManager(ctx context.Context, p purpose, database string, f func(*session) error) error {
+	return i.run(ctx, p, Credential{i.cfg.Username, i.cfg.Password}, database, f)
+}
+
+// asUser runs f in a new session of a tenant's role.
+func (i *Instance) asUser(ctx context.Context, user Credential, database string, f func(*session) error) error {
+	if err := cmp.Or(validateName(KindRole, user.Username), validateName(KindDatabase, database), validatePassword(user.Password)); err != nil {
+		return err
+	}
+	return i.run(ctx, login, user, database, f)
+}
+
+// run runs f in a session. It runs f again after a concurrent change, or if an idle connection was
+// dead, so f must be idempotent.
+func (i *Instance) run(ctx context.Context, p purpose, user Credential, database string, f func(*session) error) error {
+	backoff := firstBackoff
+	for attempt := 1; ; attempt++ {
+		s, err := i.acquire(ctx, p, user, database)
+		if err != nil {
+			return err
+		}
+		err = f(s)
+		stale := errors.Is(err, ErrUnreachable) && !s.idleSince.IsZero() && (s.conn.IsClosed() || hasCode(err, pgerrcode.AdminShutdown))
+		i.release(s)
+		if err == nil || ctx.Err() != nil || attempt == maxAttempts || !stale && !isRetryable(err) {
+			return err
+		}
+		if stale {
+			i.closeIdle() // The other idle sessions are probably dead, too.
+			continue
+		}
+		select {
+		case <-time.After(backoff/2 + rand.N(backoff/2)):
+			backoff *= 2
+		case <-ctx.Done():
+			return err
+		}
+	}
+}
+
+// acquire takes a slot, and returns an idle or a new session.
+func (i *Instance) acquire(ctx context.Context, p purpose, user Credential, database string) (*session, error) {
+	if err := i.wait(ctx, i.slots[p], database); err != nil {
 		return nil, err
 	}
-	s, victim := i.take(p, database)
-	if victim != nil {
-		victim.close()
-	}
+	s, evicted := i.take(p, database)
 	if s != nil {
 		return s, nil
 	}
-	s, err := i.dial(ctx, p, user, password, database)
-	if err != nil {
-		i.mu.Lock()
-		i.open--
-		i.mu.Unlock()
-		<-slots
-		return nil, err
+	if evicted != nil {
+		evicted.close()
 	}
-	return s, nil
+	s, err := i.dial(ctx, p, user, database)
+	if err != nil {
+		i.free(p)
+	}
+	return s, err
 }
 
-// wait adds a value to a channel that limits concurrent work.
-func (i *Instance) wait(ctx context.Context, room chan<- struct{}, database string) error {
+// wait acquires a semaphore.
+func (i *Instance) wait(ctx context.Context, semaphore chan<- struct{}, database string) error {
 	select {
-	case room <- struct{}{}:
+	case semaphore <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return &Error{Op: OpConnect, Subject: database, Address: i.cfg.address(), class: classBusy, cause: ctx.Err(),
+		return &Error{Op: OpConnect, Subject: database, Address: i.cfg.address(), class: ErrTooManyConnections, cause: ctx.Err(),
 			Message: fmt.Sprintf("the connections of this configuration are busy: it allows %d, half of them for logins", i.cfg.MaxConnections)}
 	}
 }
 
-// take returns an idle session to reuse, or reserves a new one. The caller must first close the
-// victim, if there is one.
-func (i *Instance) take(p purpose, database string) (reuse, victim *session) {
+// take returns an idle session to reuse, or counts a new one. At the maximum, it evicts an idle
+// session, which the caller must close. There always is one, because the caller has a free slot.
+func (i *Instance) take(p purpose, database string) (reuse, evicted *session) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	for n := len(i.idle) - 1; p == management && n >= 0; n-- { // The session that was used last, so that the others time out.
-		if s := i.idle[n]; s.database == database {
-			i.idle = append(i.idle[:n], i.idle[n+1:]...)
-			s.reused = true
+	for n, s := range slices.Backward(i.idle) { // The session that was used last, so that the others time out.
+		if p == management && s.database == database {
+			i.idle = slices.Delete(i.idle, n, n+1)
 			return s, nil
 		}
 	}
@@ -170,145 +219,61 @@ func (i *Instance) take(p purpose, database string) (reuse, victim *session) {
 		i.open++
 		return nil, nil
 	}
-	victim = i.idle[0]
-	i.idle = i.idle[1:]
-	return nil, victim
+	return nil, i.popIdle(0)
 }
 
-// release makes a healthy management session idle, and closes any other session.
+// popIdle removes the oldest session if it has been idle for the given time. The caller locks mu.
+func (i *Instance) popIdle(age time.Duration) (s *session) {
+	if len(i.idle) > 0 && time.Since(i.idle[0].idleSince) >= age {
+		s, i.idle = i.idle[0], i.idle[1:]
+	}
+	return s
+}
+
+// release closes a session. A healthy management session returns to the pool instead, and one that
+// has timed out is closed. This needs no timer, because the heartbeat uses the pool each minute.
 func (i *Instance) release(s *session) {
 	i.mu.Lock()
-	if s.purpose == management && !s.broken && !s.budget.spent() && !s.conn.IsClosed() && !i.closed {
-		s.since = time.Now()
+	if s.purpose == management && !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed() && !i.closed {
+		s.idleSince = time.Now()
 		i.idle = append(i.idle, s)
-		if !i.reaping {
-			i.reaping = true
-			time.AfterFunc(idleTimeout, i.reapIdle)
-		}
-		i.mu.Unlock()
-		<-i.slots
-		return
+		s = i.popIdle(idleTimeout)
 	}
 	i.mu.Unlock()
-
-	done := func() {
+	switch {
+	case s == nil:
+		<-i.slots[management]
+	case s.conn.IsClosed():
+		go i.discard(s) // The connection was interrupted, and the context of the caller has ended.
+	default:
 		i.discard(s)
-		<-i.slotsFor(s.purpose)
-	}
-	if s.conn.IsClosed() {
-		// An interrupted connection is closed in the background, because the context of the caller
-		// has ended.
-		go done()
-		return
-	}
-	done()
-}
-
-// reapIdle closes the sessions that timed out, and starts the next timer while there are idle ones.
-func (i *Instance) reapIdle() {
-	i.reap(idleTimeout)
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if i.reaping = len(i.idle) > 0; i.reaping {
-		time.AfterFunc(idleTimeout, i.reapIdle)
 	}
 }
 
-// reap closes the sessions that have been idle for the given time. It takes a slot for each of
-// them, because acquire depends on that.
-func (i *Instance) reap(age time.Duration) {
+// closeIdle closes the idle sessions. It takes a slot for each, because take depends on that.
+func (i *Instance) closeIdle() {
 	for {
-		i.slots <- struct{}{}
+		i.slots[management] <- struct{}{}
 		i.mu.Lock()
-		var old *session
-		if len(i.idle) > 0 && time.Since(i.idle[0].since) >= age { // Sessions are sorted by the time when they became idle.
-			old, i.idle = i.idle[0], i.idle[1:]
-		}
+		s := i.popIdle(0)
 		i.mu.Unlock()
-		if old != nil {
-			i.discard(old)
-		}
-		<-i.slots
-		if old == nil {
+		if s == nil {
+			<-i.slots[management]
 			return
 		}
+		i.discard(s)
 	}
 }
 
 func (i *Instance) discard(s *session) {
 	s.close()
+	i.free(s.purpose)
+}
+
+// free returns the slot of a connection that does not exist any more.
+func (i *Instance) free(p purpose) {
 	i.mu.Lock()
 	i.open--
 	i.mu.Unlock()
-}
-
-func (i *Instance) dial(ctx context.Context, p purpose, user, password, database string) (*session, error) {
-	op := OpConnect
-	if p == login {
-		op = OpLogin
-	}
-	cc, err := i.connConfig(user, password, database)
-	if err != nil {
-		return nil, err
-	}
-	if p == login && cc.TLSConfig != nil {
-		// The client certificate belongs to the management role.
-		cc.TLSConfig.Certificates, cc.RequireAuth = nil, "scram-sha-256"
-	}
-	if p != management {
-		// The owner of the database can hold locks and create slow functions there. These must not
-		// block the provider.
-		cc.RuntimeParams["lock_timeout"] = milliseconds(tenantLockTimeout)
-		cc.RuntimeParams["statement_timeout"] = milliseconds(tenantStatementTimeout)
-	}
-	b := &budget{}
-	cc.DialFunc = b.dialer(cc.DialFunc)
-	i.connections[p].Add(1)
-	conn, err := pgx.ConnectConfig(ctx, cc)
-	if err != nil {
-		return nil, i.wrap(op, database, err)
-	}
-	s := &session{i: i, conn: conn, budget: b, purpose: p, database: database, version: serverVersion(conn)}
-	if p == management {
-		if err := s.identify(ctx); err != nil {
-			s.close()
-			return nil, err
-		}
-	}
-	return s, nil
-}
-
-// with runs f in a session. It runs f again after a concurrent change, or if an idle connection was
-// dead, so f must be idempotent.
-func (i *Instance) with(ctx context.Context, p purpose, database string, f func(*session) error) error {
-	return i.as(ctx, p, i.cfg.Username, i.cfg.Password, database, f)
-}
-
-// as is like with, but logs in as another user.
-func (i *Instance) as(ctx context.Context, p purpose, user, password, database string, f func(*session) error) error {
-	backoff := firstBackoff
-	for attempt := 1; ; attempt++ {
-		s, err := i.acquire(ctx, p, user, password, database)
-		if err != nil {
-			return err
-		}
-		err = f(s)
-		stale := err != nil && s.reused && (s.conn.IsClosed() || hasCode(err, "57P01")) && IsUnreachable(err)
-		i.release(s)
-		if err == nil || ctx.Err() != nil || attempt == maxAttempts || !stale && !IsRetryable(err) {
-			return err
-		}
-		if stale {
-			i.reap(0) // The other idle sessions are probably dead, too.
-			continue
-		}
-		t := time.NewTimer(backoff/2 + rand.N(backoff/2))
-		select {
-		case <-t.C:
-		case <-ctx.Done():
-			t.Stop()
-			return err
-		}
-		backoff *= 2
-	}
+	<-i.slots[p]
 }

@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -17,33 +18,33 @@ func TestLeastPrivilege(t *testing.T) {
 
 		f, err := i.Observe(ctx, c.Names)
 		must(t, "Observe", err)
-		if d := f.DecideDatabase(c.Owner, Consents{}); d.Verdict != Free {
-			t.Fatalf("before: verdict %s", d.Verdict)
+		if d := f.input(KindDatabase, c).decide(); d.Ownership != Free {
+			t.Fatalf("before: ownership %s", d.Ownership)
 		}
-		must(t, "ensure", ensure(ctx, i, c, hostile))
-		must(t, "ensure again", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		must(t, "ensure again", ensure(ctx, i, c, testPassword))
 
 		f, err = i.Observe(ctx, c.Names)
 		must(t, "Observe", err)
-		if d := f.DecideDatabase(c.Owner, Consents{}); d.Verdict != Ours || d.Condition != Present {
-			t.Errorf("database: verdict %s, %s", d.Verdict, d.Condition)
+		if d := f.input(KindDatabase, c).decide(); d.Ownership != Ours || d.Presence != Present {
+			t.Errorf("database: ownership %s, %s", d.Ownership, d.Presence)
 		}
-		if d := f.DecideRole(c.Owner, Consents{}); d.Verdict != Ours || d.Condition != Present {
-			t.Errorf("role: verdict %s, %s", d.Verdict, d.Condition)
+		if d := f.input(KindRole, c).decide(); d.Ownership != Ours || d.Presence != Present {
+			t.Errorf("role: ownership %s, %s", d.Ownership, d.Presence)
 		}
-		if diff := cmp.Diff([]string{}, append(f.RoleDrift(anyRole), f.DatabaseDrift(anyDatabase)...)); diff != "" {
+		if diff := cmp.Diff([]string(nil), append(f.RoleDrift(anyRole), f.DatabaseDrift(anyDatabase)...)); diff != "" {
 			t.Errorf("drift after create: -want, +got:\n%s", diff)
 		}
-		if f.RoleRecord.CredentialVersion != "1" || f.RoleRecord.OID != f.Role.OID || f.DatabaseRecord.OID != f.Database.OID {
-			t.Errorf("records: %+v, %+v", f.RoleRecord, f.DatabaseRecord)
+		if f.RoleRow.CredentialVersion != "1" || f.RoleRow.OID != f.Role.OID || f.DatabaseRow.OID != f.Database.OID {
+			t.Errorf("registry rows: %+v, %+v", f.RoleRow, f.DatabaseRow)
 		}
 		if f.Server.Identity == "" || f.Server.TLSVersion == "" || f.Server.Version < MinimumVersion || f.Server.ReadOnly {
 			t.Errorf("server: %+v", f.Server)
 		}
 
-		_, err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: "next"})
+		err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: "next"})
 		must(t, "rotate", err)
-		must(t, "login", i.CheckLogin(ctx, c.Role, "next", c.Database))
+		must(t, "login", i.checkLogin(ctx, c.Role, "next", c.Database))
 
 		if manager == admins {
 			pg.super(t, "postgres", "SET ROLE terdut_admin", "REVOKE "+ident(c.Role)+" FROM terdut_admin")
@@ -63,7 +64,7 @@ func TestLeastPrivilege(t *testing.T) {
 		_, err = i.DropRole(ctx, c)
 		must(t, "drop role again", err)
 		if n := pg.count(t, registryOf(cfg), c.Database); n != 0 || kept != nil {
-			t.Errorf("%d objects and records remain, kept %v", n, kept)
+			t.Errorf("%d objects and registry rows remain, kept %v", n, kept)
 		}
 	})
 }
@@ -83,29 +84,30 @@ func TestNamesAreQuoted(t *testing.T) {
 					t.Run(name, func(t *testing.T) {
 						ctx := testContext(t)
 						c := reservation(name)
-						must(t, "ensure", ensure(ctx, i, c, hostile))
+						must(t, "ensure", ensure(ctx, i, c, testPassword))
 						if n := pg.count(t, registryOf(cfg), name); n != 4 {
-							t.Errorf("%d objects and records have this name, want 4", n)
+							t.Errorf("%d objects and registry rows have this name, want 4", n)
 						}
 						pg.super(t, name, "CREATE SCHEMA "+ident(name), "ALTER SCHEMA "+ident(name)+" OWNER TO "+ident(name))
-						x, err := i.EnsureExtensions(ctx, c, hostile, []ExtensionSpec{{Name: "citext", Schema: name}})
+						x, err := i.EnsureExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext", Schema: name}})
 						must(t, "extensions", err)
 						must(t, "extension", x[0].Err)
 						if manager == supers { // Only a superuser can change this owner.
 							pg.super(t, "postgres", "ALTER DATABASE "+ident(name)+" OWNER TO postgres")
 						}
 						must(t, "drift", func() error {
-							_, err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: 3, Password: "other"})
+							err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: 3, Password: "other"})
 							return err
 						}())
-						_, err = i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: 4})
+						err = i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: 4})
 						must(t, "drift", err)
 						if manager == admins { // With an open session, the provider drops the database with another statement.
-							session, err := open(t, cfg).acquire(ctx, login, c.Role, "other", c.Database)
+							session, err := open(t, cfg).acquire(ctx, login, Credential{c.Role, "other"}, c.Database)
 							must(t, "login", err)
 							defer session.i.release(session)
 						}
-						pg.super(t, "postgres", "ALTER DATABASE "+ident(name)+" IS_TEMPLATE true", "ALTER DEFAULT PRIVILEGES FOR ROLE "+ident(name)+" GRANT SELECT ON TABLES TO PUBLIC")
+						pg.super(t, "postgres", "ALTER DATABASE "+ident(name)+" IS_TEMPLATE true",
+							"ALTER DEFAULT PRIVILEGES FOR ROLE "+ident(name)+" GRANT SELECT ON TABLES TO PUBLIC")
 						must(t, "drop database", i.DropDatabase(ctx, c, true))
 						kept, err := i.DropRole(ctx, c)
 						must(t, "drop role", err)
@@ -119,7 +121,7 @@ func TestNamesAreQuoted(t *testing.T) {
 						pg.super(t, "postgres", "DROP OWNED BY "+ident(c.Role))
 						must(t, "remove the role", remove(ctx, i, c))
 						if n := pg.count(t, registryOf(cfg), name) + pg.count(t, registryOf(cfg), c.Role); n != 0 {
-							t.Errorf("%d objects and records remain", n)
+							t.Errorf("%d objects and registry rows remain", n)
 						}
 					})
 				}
@@ -139,15 +141,15 @@ func TestLongestName(t *testing.T) {
 		i := open(t, cfg)
 		c := reservation(longName(MaxNameBytes))
 		c.Role = longName(MaxNameBytes-1) + "b"
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		for _, name := range []string{c.Database, c.Role} {
 			if n := pg.count(t, registryOf(cfg), name); n != 2 {
-				t.Errorf("%d objects and records have this name, want 2", n)
+				t.Errorf("%d objects and registry rows have this name, want 2", n)
 			}
 		}
 		suffixed := c
 		suffixed.Role += "_owner"
-		if err := ensure(ctx, i, suffixed, hostile); !IsInvalidName(err) {
+		if err := ensure(ctx, i, suffixed, testPassword); !errors.Is(err, ErrInvalidName) {
 			t.Errorf("want an invalid name, got %v", err)
 		}
 		must(t, "remove", remove(ctx, i, c))
@@ -177,11 +179,11 @@ func TestRefusedNames(t *testing.T) {
 				c.Names = tc.names
 				_, observe := i.Observe(ctx, c.Names)
 				_, reserve := i.Reserve(ctx, c)
-				_, role := i.EnsureRole(ctx, c, anyRole)
-				_, database := i.EnsureDatabase(ctx, c, anyDatabase)
+				role := i.EnsureRole(ctx, c, anyRole)
+				database := i.EnsureDatabase(ctx, c, anyDatabase)
 				_, dropRole := i.DropRole(ctx, c)
 				for _, err := range []error{observe, reserve, role, database, dropRole, i.DropDatabase(ctx, c, true)} {
-					if !IsInvalidName(err) {
+					if !errors.Is(err, ErrInvalidName) {
 						t.Errorf("want an invalid name, got %v", err)
 					}
 				}

@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"errors"
 	"net"
 	"os"
 	"path/filepath"
@@ -19,20 +20,20 @@ func TestLoginAtConnectionLimit(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("login at limit")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
-		s, err := i.acquire(ctx, login, c.Role, hostile, c.Database)
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		s, err := i.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database)
 		must(t, "acquire", err)
 		for _, limit := range []string{`ALTER ROLE %s CONNECTION LIMIT 1`, `ALTER DATABASE %s CONNECTION LIMIT 1`} {
 			name := ident(c.Role)
 			pg.super(t, "postgres", strings.Replace(limit, "%s", name, 1))
-			if _, err := i.acquire(ctx, login, c.Role, hostile, c.Database); !IsTooManyConnections(err) {
+			if _, err := i.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database); !errors.Is(err, ErrTooManyConnections) {
 				t.Fatalf("%s: want no free connection, got %v", limit, err)
 			}
 			if f, err := i.Observe(ctx, c.Names); err != nil || !f.FewConnections {
 				t.Errorf("%s: want few connections, got %+v and error %v", limit, f, err)
 			}
-			must(t, limit, i.CheckLogin(ctx, c.Role, hostile, c.Database))
-			if err := i.CheckLogin(ctx, c.Role, "wrong", c.Database); !IsPasswordRejected(err) {
+			must(t, limit, i.checkLogin(ctx, c.Role, testPassword, c.Database))
+			if err := i.checkLogin(ctx, c.Role, "wrong", c.Database); !errors.Is(err, ErrPasswordRejected) {
 				t.Errorf("%s: want the password to be refused, got %v", limit, err)
 			}
 			pg.super(t, "postgres", strings.Replace(strings.Replace(limit, "%s", name, 1), "LIMIT 1", "LIMIT -1", 1))
@@ -52,11 +53,11 @@ func TestLoginNotAllowed(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("refused")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		check := func(what, hint string) {
 			t.Helper()
-			err := i.CheckLogin(ctx, c.Role, hostile, c.Database)
-			if !IsLoginRejected(err) || IsPasswordRejected(err) || !strings.Contains(err.Error(), hint) {
+			err := i.checkLogin(ctx, c.Role, testPassword, c.Database)
+			if !errors.Is(err, ErrLoginRejected) || errors.Is(err, ErrPasswordRejected) || !strings.Contains(err.Error(), hint) {
 				t.Errorf("%s: want the hint %q and no wrong password, got %v", what, hint, err)
 			}
 		}
@@ -69,8 +70,8 @@ func TestLoginNotAllowed(t *testing.T) {
 		must(t, "read pg_hba.conf", err)
 		must(t, "write pg_hba.conf", os.WriteFile(file, append([]byte("host all refused all reject\n"), rules...), 0o600))
 		pg.super(t, "postgres", "SELECT pg_reload_conf()")
-		for IsPasswordRejected(err) || err == nil { // The server reloads the file later.
-			if err = i.CheckLogin(ctx, c.Role, hostile, c.Database); ctx.Err() != nil {
+		for errors.Is(err, ErrPasswordRejected) || err == nil { // The server reloads the file later.
+			if err = i.checkLogin(ctx, c.Role, testPassword, c.Database); ctx.Err() != nil {
 				t.Fatal("pg_hba.conf was never read")
 			}
 		}
@@ -86,11 +87,11 @@ func TestAnswerTooLarge(t *testing.T) {
 		"one message":  "SELECT repeat('x', 100000000)",
 		"endless rows": "SELECT generate_series(1, 1000000000)::text",
 	} {
-		err := i.with(ctx, management, "postgres", func(s *session) error {
-			_, err := rows(ctx, s, OpRead, what, sql, nil, pgx.RowTo[string])
+		err := i.asManager(ctx, management, "postgres", func(s *session) error {
+			_, err := collect(ctx, s, what, sql, nil, pgx.RowTo[string])
 			return err
 		})
-		if !IsUnreachable(err) || !strings.Contains(err.Error(), errTooMuchData.Error()) {
+		if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), errTooMuchData.Error()) {
 			t.Errorf("%s: want the answer to be refused, got %v", what, err)
 		}
 	}
@@ -117,8 +118,8 @@ func TestEndlessGreeting(t *testing.T) {
 				_, err = conn.Write(message)
 			}
 		}()
-		i := open(t, Config{Host: "localhost", HostAddr: "127.0.0.1", Port: l.Addr().(*net.TCPAddr).Port, SSLMode: SSLDisable, Username: "u", Password: hostile})
-		if err := i.CheckLogin(testContext(t), "u", hostile, "d"); !IsUnreachable(err) || !strings.Contains(err.Error(), errTooMuchData.Error()) {
+		i := open(t, Config{Host: "localhost", HostAddr: "127.0.0.1", Port: l.Addr().(*net.TCPAddr).Port, SSLMode: SSLDisable, Username: "u", Password: testPassword})
+		if err := i.checkLogin(testContext(t), "u", testPassword, "d"); !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), errTooMuchData.Error()) {
 			t.Errorf("%s: want the server to be refused, got %v", what, err)
 		}
 	}
@@ -130,8 +131,8 @@ func TestSessionRetired(t *testing.T) {
 	i := open(t, server(t, ends[0]).managers[admins])
 	read := func() {
 		t.Helper()
-		must(t, "with", i.with(ctx, management, "postgres", func(s *session) error {
-			_, err := rows(ctx, s, OpRead, "rows", "SELECT repeat('x', 1000000) FROM generate_series(1, 3)", nil, pgx.RowTo[string])
+		must(t, "with", i.asManager(ctx, management, "postgres", func(s *session) error {
+			_, err := collect(ctx, s, "rows", "SELECT repeat('x', 1000000) FROM generate_series(1, 3)", nil, pgx.RowTo[string])
 			return err
 		}))
 	}

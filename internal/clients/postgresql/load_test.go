@@ -2,6 +2,7 @@ package postgresql
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -23,16 +24,17 @@ func TestTemplateInUse(t *testing.T) {
 		var sleeping sync.WaitGroup
 		sleeping.Go(func() { _, _ = sleeper.Exec(sleep, "SELECT pg_sleep(600)") })
 		c := reservation("template in use")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
-		if n := query[int](t, pg, "postgres", "SELECT count(*) FROM pg_stat_activity WHERE datname = 'template1' AND application_name = $1", defaultApplication); n != 0 {
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		if n := query[int](t, pg, "postgres", "SELECT count(*) FROM pg_stat_activity WHERE datname = 'template1' AND application_name = $1",
+			"provider-terdut"); n != 0 {
 			t.Error("the provider has a session in template1")
 		}
 		must(t, "remove", remove(ctx, i, c))
 
 		must(t, "reserve", func() error { _, err := i.Reserve(ctx, c); return err }())
-		_, err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: hostile})
+		err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: testPassword})
 		must(t, "role", err)
-		if _, err := i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: -1, Template: "template1"}); !IsInUse(err) {
+		if err := i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: -1, Template: "template1"}); !errors.Is(err, ErrInUse) {
 			t.Errorf("a busy template: %v", err)
 		}
 		wake()
@@ -43,11 +45,9 @@ func TestTemplateInUse(t *testing.T) {
 		if f.Role == nil || f.Database != nil {
 			t.Error("want the role to be kept, and no database")
 		}
-		created, err := i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: -1, Template: "template1"})
-		if must(t, "when it is free", err); !created {
-			t.Error("want a new database")
-		}
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		err = i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: -1, Template: "template1"})
+		must(t, "when it is free", err)
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "remove", remove(ctx, i, c))
 	})
 }
@@ -59,12 +59,12 @@ func TestTenantIsolation(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		a, b := reservation("tenant a"), reservation("tenant b")
-		must(t, "ensure", ensure(ctx, i, a, hostile))
-		must(t, "ensure", ensure(ctx, i, b, hostile))
-		if err := i.CheckLogin(ctx, b.Role, hostile, a.Database); !IsInsufficientPrivilege(err) {
+		must(t, "ensure", ensure(ctx, i, a, testPassword))
+		must(t, "ensure", ensure(ctx, i, b, testPassword))
+		if err := i.checkLogin(ctx, b.Role, testPassword, a.Database); !errors.Is(err, ErrInsufficientPrivilege) {
 			t.Errorf("a tenant can connect to the database of another: %v", err)
 		}
-		if err := i.CheckLogin(ctx, b.Role, hostile, defaultRegistry); !IsInsufficientPrivilege(err) {
+		if err := i.checkLogin(ctx, b.Role, testPassword, defaultRegistry); !errors.Is(err, ErrInsufficientPrivilege) {
 			t.Errorf("a tenant can connect to the registry: %v", err)
 		}
 		if query[bool](t, pg, "postgres", "SELECT has_database_privilege($1, $2, 'CONNECT') OR has_database_privilege($1, $2, 'TEMPORARY')", b.Role, a.Database) {
@@ -84,21 +84,21 @@ func TestDatabaseIsNeverPublic(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		other, c := reservation("curious tenant"), reservation("never open")
-		must(t, "ensure", ensure(ctx, i, other, hostile))
+		must(t, "ensure", ensure(ctx, i, other, testPassword))
 		attempts := 0
 		watched := open(t, pg.managers[admins], func(cfg *Config) {
 			cfg.Hook = func(ctx context.Context, op Op) error {
-				err := i.CheckLogin(ctx, other.Role, hostile, c.Database)
+				err := i.checkLogin(ctx, other.Role, testPassword, c.Database)
 				if err == nil {
 					t.Errorf("before the provider can %s, another tenant can connect", op)
 				}
-				if !IsNotFound(err) {
+				if !errors.Is(err, ErrNotFound) {
 					attempts++
 				}
 				return nil
 			}
 		})
-		must(t, "ensure", ensure(ctx, watched, c, hostile))
+		must(t, "ensure", ensure(ctx, watched, c, testPassword))
 		if attempts < 3 {
 			t.Errorf("the database existed in only %d attempts, so this test is not valid", attempts)
 		}
@@ -113,7 +113,7 @@ func TestObserveStatements(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins])
 		c := reservation("rest")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		before := i.Stats()
 		const polls = 10
 		for range polls {
@@ -121,10 +121,10 @@ func TestObserveStatements(t *testing.T) {
 			must(t, "Observe", err)
 		}
 		after := i.Stats()
-		if n := after.ManagementStatements - before.ManagementStatements; n != 2*polls {
+		if n := after.Statements - before.Statements; n != 2*polls {
 			t.Errorf("%d statements in %d observations, want 2 each", n, polls)
 		}
-		before.ManagementStatements = after.ManagementStatements
+		before.Statements = after.Statements
 		if after != before {
 			t.Errorf("want no other statements: before %+v, after %+v", before, after)
 		}
@@ -138,15 +138,15 @@ func TestConcurrentUpdates(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[supers])
 		c := reservation("race")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		g, gctx := errgroup.WithContext(ctx)
 		for n := range 8 {
 			g.Go(func() error {
 				for range 5 {
-					if _, err := i.EnsureDatabase(gctx, c, DatabaseSpec{ConnectionLimit: n}); err != nil {
+					if err := i.EnsureDatabase(gctx, c, DatabaseSpec{ConnectionLimit: n}); err != nil {
 						return err
 					}
-					if _, err := i.EnsureRole(gctx, c, RoleSpec{ConnectionLimit: n}); err != nil {
+					if err := i.EnsureRole(gctx, c, RoleSpec{ConnectionLimit: n}); err != nil {
 						return err
 					}
 				}
@@ -178,7 +178,7 @@ func TestConcurrentChange(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, pg.managers[admins], func(c *Config) { c.ApplicationName = "concurrent change" })
 		c := reservation("concurrent change")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		other := pg.connect(t, "postgres")
 		for _, sql := range []string{"BEGIN", "GRANT CONNECT ON DATABASE " + ident(c.Database) + " TO PUBLIC"} {
 			_, err := other.Exec(ctx, sql)
@@ -186,10 +186,11 @@ func TestConcurrentChange(t *testing.T) {
 		}
 		done := make(chan error, 1)
 		go func() {
-			_, err := i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: 7})
+			err := i.EnsureDatabase(ctx, c, DatabaseSpec{ConnectionLimit: 7})
 			done <- err
 		}()
-		const waiting = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'concurrent change' AND wait_event_type = 'Lock' AND query LIKE 'ALTER DATABASE%'"
+		const waiting = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'concurrent change' " +
+			"AND wait_event_type = 'Lock' AND query LIKE 'ALTER DATABASE%'"
 		for query[int](t, pg, "postgres", waiting) == 0 {
 			if len(done) > 0 {
 				t.Fatalf("the change did not wait for the lock: %v", <-done)
@@ -220,13 +221,13 @@ func TestInterrupted(t *testing.T) {
 		must(t, "Reserve", err)
 		for n := range 20 {
 			short, cancel := context.WithTimeout(ctx, time.Duration(n)*5*time.Millisecond)
-			_ = ensure(short, i, c, hostile)
+			_ = ensure(short, i, c, testPassword)
 			cancel()
 		}
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "remove", remove(ctx, i, c))
 		if n := pg.count(t, defaultRegistry, c.Database); n != 0 {
-			t.Errorf("%d objects and records remain", n)
+			t.Errorf("%d objects and registry rows remain", n)
 		}
 	})
 }

@@ -3,6 +3,7 @@ package postgresql
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"maps"
 	"os"
 	"slices"
@@ -13,8 +14,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// hostile is a password with characters that need escaping in connection strings.
-const hostile = `a@b/c:d?e#f%41+g "h'i\j k`
+// testPassword is a password with characters that need escaping in connection strings.
+const testPassword = `a@b/c:d?e#f%41+g "h'i\j k`
 
 func testContext(t *testing.T) context.Context {
 	t.Helper()
@@ -61,16 +62,16 @@ func ensureVersion(ctx context.Context, i *Instance, c Reservation, password, ve
 		return err
 	}
 	r := anyRole
-	if f.RoleRecord.CredentialVersion != version {
+	if f.RoleRow.CredentialVersion != version {
 		r.Password = password
 	}
-	if _, err := i.EnsureRole(ctx, c, r); err != nil {
+	if err := i.EnsureRole(ctx, c, r); err != nil {
 		return err
 	}
-	if _, err := i.EnsureDatabase(ctx, c, anyDatabase); err != nil {
+	if err := i.EnsureDatabase(ctx, c, anyDatabase); err != nil {
 		return err
 	}
-	if err := i.CheckLogin(ctx, c.Role, password, c.Database); err != nil {
+	if err := i.checkLogin(ctx, c.Role, password, c.Database); err != nil {
 		return err
 	}
 	return i.RecordCredential(ctx, c, version)
@@ -122,7 +123,7 @@ func query[T any](t *testing.T, pg *testServer, database, sql string, args ...an
 	return v
 }
 
-// count returns the number of databases, roles and records with a name.
+// count returns the number of databases, roles and registry rows with a name.
 func (pg *testServer) count(t *testing.T, registry, name string) int {
 	t.Helper()
 	return query[int](t, pg, registry, `SELECT (SELECT count(*) FROM pg_database WHERE datname = $1) + (SELECT count(*) FROM pg_roles WHERE rolname = $1)
@@ -180,3 +181,22 @@ func counting(n *int) func(*Config) {
 }
 
 func sorted[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }
+
+// checkLogin returns the error of a login.
+func (i *Instance) checkLogin(ctx context.Context, username, password, database string) error {
+	_, err := i.LogIn(ctx, Credential{username, password}, database)
+	return err
+}
+
+// inClass returns the predicate for a class of errors.
+func inClass(class error) func(error) bool {
+	return func(err error) bool { return errors.Is(err, class) }
+}
+
+// missingPrivilege returns the privilege that an error names.
+func missingPrivilege(err error) string {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Privilege
+	}
+	return ""
+}

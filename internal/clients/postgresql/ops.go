@@ -7,7 +7,6 @@ type Op string
 
 // Operations that only read.
 const (
-	OpValidate  Op = "use"
 	OpConfigure Op = "use configuration"
 	OpConnect   Op = "connect to database"
 	OpLogin     Op = "log in to database"
@@ -19,11 +18,11 @@ const (
 const (
 	OpCommit            Op = "commit"
 	OpCreateRegistry    Op = "create registry database"
-	OpMigrateRegistry   Op = "set up registry in database"
-	OpHeartbeat         Op = "record heartbeat in database"
+	OpCreateSchema      Op = "set up registry in database"
+	OpHeartbeat         Op = "write heartbeat in database"
 	OpReserve           Op = "reserve"
-	OpRecord            Op = "record"
-	OpForget            Op = "remove record of"
+	OpRegister          Op = "register"
+	OpUnregister        Op = "unregister"
 	OpCreateRole        Op = "create role"
 	OpAlterRole         Op = "alter role"
 	OpSetPassword       Op = "set password of role"
@@ -46,7 +45,7 @@ func (o Op) privilege(subject string) string {
 	switch o {
 	case OpCreateRegistry, OpCreateDatabase:
 		return "CREATEDB, and membership in the owner with SET"
-	case OpMigrateRegistry, OpHeartbeat, OpReserve, OpRecord, OpForget:
+	case OpCreateSchema, OpHeartbeat, OpReserve, OpRegister, OpUnregister:
 		return "ownership of schema " + registrySchema + " in the registry database"
 	case OpCreateRole:
 		return "CREATEROLE"

@@ -1,6 +1,8 @@
 package postgresql
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"time"
 )
@@ -13,8 +15,31 @@ type Owner struct {
 	UID             string
 	Namespace, Name string
 	// Holder is the uid of the managed resource that acts for the owner. It does not decide who
-	// owns a record. It decides which object can still change the record when the owner is deleted.
+	// owns a row. It decides which object can still change the row when the owner is deleted.
 	Holder string
+}
+
+// Key returns namespace/name.
+func (o Owner) Key() string { return o.Namespace + "/" + o.Name }
+
+// A Reservation has an owner and the names of its database and roles. Each operation that writes
+// takes one and compares it with the registry. Reserve registers it.
+type Reservation struct {
+	Names
+	Owner Owner
+	// DeletionPolicy is registered as information for administrators.
+	DeletionPolicy string
+	// AdoptionRules only apply when a name is reserved.
+	AdoptionRules AdoptionRules
+	// MaxDatabases is the maximum number of databases in the namespace of the owner, or 0 for no
+	// limit. It applies to new databases.
+	MaxDatabases int
+}
+
+// SecondLogin returns the same reservation with the second login instead of the owner role.
+func (r Reservation) SecondLogin() Reservation {
+	r.Role, r.Second = r.Second, ""
+	return r
 }
 
 // A Kind is the kind of an object in the registry.
@@ -26,74 +51,74 @@ const (
 	KindDatabase Kind = "database"
 )
 
-// Unregistered is the value of Adoption.From for an object without a record.
+// Unregistered is the value of Adoption.From for an object without a row.
 const Unregistered = "Unregistered"
 
-// An Adoption is the consent of an administrator to give a database and its role to a new owner.
+// An Adoption is the permission of an administrator to give a database and its role to a new owner.
 type Adoption struct {
 	Database string
-	// From is the uid of the recorded owner, or Unregistered.
+	// From is the uid of the registered owner, or Unregistered.
 	From string
 	// To is the namespace/name of the new owner.
 	To string
-	// Recreate allows an empty database if the recorded one was lost.
+	// Recreate allows an empty database if the registered one was lost.
 	Recreate bool
 }
 
-// Consents are what an administrator allows.
-type Consents struct {
+// AdoptionRules are what an administrator allows.
+type AdoptionRules struct {
 	Adoptions []Adoption
-	// ControlPlanes are those whose records an owner with the same namespace and name can take
+	// ControlPlanes are those whose rows an owner with the same namespace and name can take
 	// over.
 	ControlPlanes []string
 	// RetainedSince allows the owner to take over what the previous owner with the same namespace
-	// and name retained. It is the creation time of the namespace: older records belong to an
-	// earlier namespace with this name. Zero means no consent.
+	// and name retained. It is the creation time of the namespace: older rows belong to an
+	// earlier namespace with this name. Zero allows nothing.
 	RetainedSince time.Time
 }
 
-// A Verdict says who owns an object.
-type Verdict string
+// An Ownership says who owns an object.
+type Ownership string
 
-// Objects are only changed after the verdicts Free, Ours and Adoptable.
+// Objects are only changed if they are Free, Ours or Adoptable.
 const (
-	// Free means that there is no object and no record.
-	Free Verdict = "Free"
-	// Ours means that the record has the owner of the reservation.
-	Ours Verdict = "Ours"
-	// Foreign means that the record has another owner.
-	Foreign Verdict = "Foreign"
+	// Free means that there is no object and no row.
+	Free Ownership = "Free"
+	// Ours means that the row has the owner of the reservation.
+	Ours Ownership = "Ours"
+	// OwnedByOther means that the row has another owner.
+	OwnedByOther Ownership = "OwnedByOther"
 	// RetainedByOther means that another owner retained the object.
-	RetainedByOther Verdict = "Retained"
+	RetainedByOther Ownership = "Retained"
 	// NotRegistered means that the object exists, but the provider did not create it.
-	NotRegistered Verdict = "Unregistered"
+	NotRegistered Ownership = "Unregistered"
 	// Adoptable means that an administrator allows the owner of the reservation to take over the
 	// object.
-	Adoptable Verdict = "Adoptable"
+	Adoptable Ownership = "Adoptable"
 	// System means that PostgreSQL or the provider uses a database with this name.
-	System Verdict = "System"
+	System Ownership = "System"
 )
 
-// A Condition is the result of comparing an object with its record.
-type Condition string
+// A Presence is the result of comparing an object with its row.
+type Presence string
 
 const (
-	// Absent means that the object does not exist, and that no record says that it did.
-	Absent Condition = "Absent"
-	// Present means that the object exists and matches its record, if there is one.
-	Present Condition = "Present"
-	// Lost means that the recorded object does not exist.
-	Lost Condition = "Lost"
-	// Replaced means that the object or the server is not the recorded one.
-	Replaced Condition = "Replaced"
+	// Absent means that the object does not exist, and that no row says that it did.
+	Absent Presence = "Absent"
+	// Present means that the object exists and matches its row, if there is one.
+	Present Presence = "Present"
+	// Lost means that the registered object does not exist.
+	Lost Presence = "Lost"
+	// Replaced means that the object or the server is not the registered one.
+	Replaced Presence = "Replaced"
 )
 
 // A Decision says who owns an object, and what the owner of a reservation can do with it.
 type Decision struct {
-	Verdict   Verdict
-	Condition Condition
-	// Recorded is the recorded owner, or zero without a record.
-	Recorded Owner
+	Ownership Ownership
+	Presence  Presence
+	// RegisteredOwner is the registered owner, or zero without a row.
+	RegisteredOwner Owner
 	// Adopt is true if an administrator allows the owner to use the object as it is. That includes
 	// an object that was replaced.
 	Adopt bool
@@ -103,130 +128,213 @@ type Decision struct {
 	Protected bool
 }
 
-// A Question has all data for a Decision.
-type Question struct {
-	Kind  Kind
-	Owner Owner
-	// Database is the name of the database, also for its role, because adoptions refer to
-	// databases.
-	Database string
-	Consents Consents
+// A ConflictError means that a role or database has another owner.
+type ConflictError struct {
+	Kind     Kind
+	Name     string
+	Decision Decision
+}
 
-	// Record is nil if there is none.
-	Record *Record
+func (e *ConflictError) Error() string {
+	r := e.Decision.RegisteredOwner
+	switch e.Decision.Ownership {
+	case OwnedByOther:
+		return fmt.Sprintf("%s %q belongs to %s/%s (uid %s)", e.Kind, e.Name, r.Namespace, r.Name, r.UID)
+	case RetainedByOther:
+		return fmt.Sprintf("%s %q was kept when %s/%s (uid %s) was deleted", e.Kind, e.Name, r.Namespace, r.Name, r.UID)
+	case NotRegistered:
+		return fmt.Sprintf("%s %q exists and was not created by this provider", e.Kind, e.Name)
+	case System:
+		return fmt.Sprintf("%s name %q is reserved for PostgreSQL or for this provider", e.Kind, e.Name)
+	default:
+		return fmt.Sprintf("%s %q is not reserved", e.Kind, e.Name)
+	}
+}
+
+// Unwrap returns ErrConflict.
+func (e *ConflictError) Unwrap() error { return ErrConflict }
+
+// An ownershipInput has all data for the Decision about one role or database.
+type ownershipInput struct {
+	Reservation
+
+	Kind Kind
+	Name string
+	// Row is nil if there is none.
+	Row *RegistryRow
 	// OID is 0 if the object does not exist.
 	OID uint32
 	// ServerIdentity is empty if it cannot be read.
 	ServerIdentity string
-	// Proven is true if the provider created an object whose OID is not recorded yet. The package
+	// Proven is true if the provider created an object whose OID is not registered yet. The package
 	// documentation explains the proof.
 	Proven bool
-	// Protected objects cannot be adopted without a record: system databases, roles with special
+	// Protected objects cannot be adopted without a row: system databases, roles with special
 	// privileges, and roles that do not own the adopted database.
 	Protected bool
 	// System is true if PostgreSQL or the provider uses a database with this name.
 	System bool
 }
 
-// Decide returns the decision for a question.
-func Decide(q Question) Decision {
-	d := Decision{Condition: q.condition()}
-	if q.Record != nil {
-		d.Recorded = q.Record.Owner
+func (f *Facts) input(k Kind, r Reservation) ownershipInput {
+	in := ownershipInput{Reservation: r, Kind: k, ServerIdentity: f.Server.Identity}
+	if k == KindRole {
+		in.Name, in.Row, in.Protected = f.names.Role, f.RoleRow, f.protectedRole
+		if f.Role != nil {
+			in.OID = f.Role.OID
+		}
+		return in
 	}
-	d.Adopt, d.Recreate = q.consent(d.Condition)
-	if d.Protected = q.Protected && (q.unrecorded() || d.Condition == Replaced); d.Protected {
+	in.Name, in.Row, in.System = f.names.Database, f.DatabaseRow, f.systemDatabase
+	if d, role := f.Database, f.RoleRow; d != nil {
+		in.OID, in.Protected = d.OID, d.Template || in.System
+		in.Proven = in.Row != nil && role != nil && role.Owner == in.Row.Owner && role.OID == d.OwnerOID && role.ServerIdentity == in.ServerIdentity
+	}
+	return in
+}
+
+// Preflight returns the first error of Check for the database and its roles.
+func (f *Facts) Preflight(r Reservation) error {
+	err := cmp.Or(f.Check(KindDatabase, r), f.Check(KindRole, r))
+	if err == nil && f.Second != nil {
+		return f.Second.Check(KindRole, r)
+	}
+	return err
+}
+
+// Check returns nil if the owner of the reservation can create, change or adopt the role or database.
+func (f *Facts) Check(k Kind, r Reservation) error {
+	return f.input(k, r).check(Free, Ours, Adoptable)
+}
+
+// checkOwned returns nil if the objects are already registered for the owner of the reservation.
+func (f *Facts) checkOwned(r Reservation, kinds ...Kind) (err error) {
+	for _, k := range kinds {
+		err = cmp.Or(err, f.input(k, Reservation{Owner: r.Owner}).check(Ours))
+	}
+	return err
+}
+
+func (in ownershipInput) check(allowed ...Ownership) error {
+	switch d := in.decide(); {
+	case !slices.Contains(allowed, d.Ownership):
+		return &ConflictError{Kind: in.Kind, Name: in.Name, Decision: d}
+	case d.Presence == Replaced && !d.Adopt:
+		return IdentityChangedError(in.Kind, in.Name)
+	case d.Presence == Lost && in.Kind == KindDatabase && !d.Recreate:
+		return DataLostError(in.Name)
+	}
+	return nil
+}
+
+// WouldCreate reports whether the reservation would create a database or role that no adoption
+// names. Limits for new databases apply then.
+func (f *Facts) WouldCreate(k Kind, r Reservation) bool {
+	return f.input(k, r).decide().Ownership == Free &&
+		!slices.ContainsFunc(r.AdoptionRules.Adoptions, func(a Adoption) bool { return a.Database == r.Database && a.To == r.Owner.Key() })
+}
+
+func (in ownershipInput) decide() Decision {
+	d := Decision{Presence: in.presence()}
+	if in.Row != nil {
+		d.RegisteredOwner = in.Row.Owner
+	}
+	d.Adopt, d.Recreate = in.adoptionAllowed(d.Presence)
+	if d.Protected = in.Protected && (in.unregistered() || d.Presence == Replaced); d.Protected {
 		d.Adopt = false
 	}
 
 	switch {
-	case q.System && !q.ours():
-		return Decision{Verdict: System, Condition: d.Condition, Protected: true}
-	case q.abandoned():
-		return Decision{Verdict: Free, Condition: Absent}
-	case q.Record == nil && q.OID == 0:
-		d.Verdict = Free
+	case in.System && !in.ours():
+		return Decision{Ownership: System, Presence: d.Presence, Protected: true}
+	case in.abandoned():
+		return Decision{Ownership: Free, Presence: Absent}
+	case in.Row == nil && in.OID == 0:
+		d.Ownership = Free
 		return d
-	case q.ours() && !q.unrecorded():
-		d.Verdict = Ours
+	case in.ours() && !in.unregistered():
+		d.Ownership = Ours
 		return d
-	case q.Record == nil, q.ours():
-		d.Verdict = NotRegistered
-	case q.Record.State == StateRetained:
-		d.Verdict = RetainedByOther
+	case in.Row == nil, in.ours():
+		d.Ownership = NotRegistered
+	case in.Row.State == StateRetained:
+		d.Ownership = RetainedByOther
 	default:
-		d.Verdict = Foreign
+		d.Ownership = OwnedByOther
 	}
 	if d.Adopt {
-		d.Verdict = Adoptable
+		d.Ownership = Adoptable
 	}
 	return d
 }
 
-func (q Question) ours() bool {
-	return q.Record != nil && q.Record.Owner.ControlPlane == q.Owner.ControlPlane && q.Record.Owner.UID == q.Owner.UID
+func (in ownershipInput) ours() bool { return in.Row.ownedBy(in.Owner) }
+
+// ownedBy reports whether the row exists and has the owner, with any holder.
+func (r *RegistryRow) ownedBy(o Owner) bool {
+	return r != nil && r.Owner.ControlPlane == o.ControlPlane && r.Owner.UID == o.UID
 }
 
-// unrecorded reports whether an object exists that the provider did not create.
-func (q Question) unrecorded() bool {
-	return q.OID != 0 && !q.Proven && (q.Record == nil || q.Record.OID == 0)
+// unregistered reports whether an object exists that the provider did not create.
+func (in ownershipInput) unregistered() bool {
+	return in.OID != 0 && !in.Proven && (in.Row == nil || in.Row.OID == 0)
 }
 
 // abandoned reports whether another owner retained the object, and an administrator has dropped all
-// objects of that owner since. The server must be the recorded one. On another server, the objects
+// objects of that owner since. The server must be the registered one. On another server, the objects
 // may still be restored.
-func (q Question) abandoned() bool {
-	return q.Record != nil && q.Record.Abandoned && !q.ours() && q.OID == 0 && q.ServerIdentity != "" && q.Record.ServerIdentity == q.ServerIdentity
+func (in ownershipInput) abandoned() bool {
+	return in.Row != nil && in.Row.Abandoned && !in.ours() && in.OID == 0 && in.ServerIdentity != "" && in.Row.ServerIdentity == in.ServerIdentity
 }
 
-// consent reports whether an administrator allows the adoption of the object, and a new object
+// adoptionAllowed reports whether an administrator allows the adoption of the object, and a new object
 // instead of a lost one.
-func (q Question) consent(c Condition) (adopt, recreate bool) {
+func (in ownershipInput) adoptionAllowed(c Presence) (adopt, recreate bool) {
 	from := Unregistered
-	if q.Record != nil && (!q.ours() || !q.unrecorded()) {
-		from = q.Record.Owner.UID
+	if in.Row != nil && (!in.ours() || !in.unregistered()) {
+		from = in.Row.Owner.UID
 	}
-	for _, a := range q.Consents.Adoptions {
-		if a.Database == q.Database && a.From == from && a.To == q.Owner.Namespace+"/"+q.Owner.Name {
+	for _, a := range in.AdoptionRules.Adoptions {
+		if a.Database == in.Database && a.From == from && a.To == in.Owner.Key() {
 			adopt, recreate = true, recreate || a.Recreate
 		}
 	}
-	if q.fromOtherControlPlane() && c != Replaced || q.retainedByPredecessor() && c == Present {
+	if in.fromOtherControlPlane() && c != Replaced || in.retainedByPredecessor() && c == Present {
 		adopt = true
 	}
 	return adopt, recreate
 }
 
-func (q Question) condition() Condition {
-	recorded := q.Record != nil && q.Record.OID != 0
-	elsewhere := q.Record != nil && q.Record.ServerIdentity != "" && q.ServerIdentity != "" && q.Record.ServerIdentity != q.ServerIdentity
+func (in ownershipInput) presence() Presence {
+	registered := in.Row != nil && in.Row.OID != 0
+	elsewhere := in.Row != nil && in.Row.ServerIdentity != "" && in.ServerIdentity != "" && in.Row.ServerIdentity != in.ServerIdentity
 	switch {
-	case q.OID == 0 && recorded:
+	case in.OID == 0 && registered:
 		return Lost
-	case q.OID == 0:
+	case in.OID == 0:
 		return Absent
-	case recorded && (q.Record.OID != q.OID || elsewhere):
+	case registered && (in.Row.OID != in.OID || elsewhere):
 		return Replaced
 	default:
 		return Present
 	}
 }
 
-// fromOtherControlPlane reports whether the record belongs to the same namespace and name in a
+// fromOtherControlPlane reports whether the row belongs to the same namespace and name in a
 // control plane that can be taken over.
-func (q Question) fromOtherControlPlane() bool {
-	return q.Record != nil && q.Record.Owner.Namespace == q.Owner.Namespace && q.Record.Owner.Name == q.Owner.Name &&
-		slices.Contains(q.Consents.ControlPlanes, q.Record.Owner.ControlPlane)
+func (in ownershipInput) fromOtherControlPlane() bool {
+	return in.Row != nil && in.Row.Owner.Namespace == in.Owner.Namespace && in.Row.Owner.Name == in.Owner.Name &&
+		slices.Contains(in.AdoptionRules.ControlPlanes, in.Row.Owner.ControlPlane)
 }
 
 // retainedByPredecessor reports whether the owner can take over the object of its predecessor. That
 // had the same namespace and name, and was also either a composite or a managed resource without
 // one.
-func (q Question) retainedByPredecessor() bool {
-	since := q.Consents.RetainedSince
-	if since.IsZero() || q.Record == nil || q.Record.State != StateRetained || q.Record.CreatedAt.Before(since) {
+func (in ownershipInput) retainedByPredecessor() bool {
+	since := in.AdoptionRules.RetainedSince
+	if since.IsZero() || in.Row == nil || in.Row.State != StateRetained || in.Row.CreatedAt.Before(since) {
 		return false
 	}
-	o, p := q.Owner, q.Record.Owner
+	o, p := in.Owner, in.Row.Owner
 	return o.ControlPlane == p.ControlPlane && o.Namespace == p.Namespace && o.Name == p.Name && (o.Holder == o.UID) == (p.Holder == p.UID)
 }

@@ -18,7 +18,7 @@ func TestLaterStepFails(t *testing.T) {
 	const stored, next = "stored p@ss", "next p@ss"
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		cfg := pg.managers[admins]
-		for n, op := range []Op{OpCommit, OpSetPassword, OpGrantMembership, OpCreateDatabase, OpRevokePublic, OpAlterDatabase, OpRecord} {
+		for n, op := range []Op{OpCommit, OpSetPassword, OpGrantMembership, OpCreateDatabase, OpRevokePublic, OpAlterDatabase, OpRegister} {
 			t.Run(string(op), func(t *testing.T) {
 				ctx := testContext(t)
 				i, broken := open(t, cfg), open(t, cfg, failing(op))
@@ -26,10 +26,10 @@ func TestLaterStepFails(t *testing.T) {
 				version := func() string {
 					f, err := i.Observe(ctx, c.Names)
 					must(t, "Observe", err)
-					if f.RoleRecord == nil {
+					if f.RoleRow == nil {
 						return ""
 					}
-					return f.RoleRecord.CredentialVersion
+					return f.RoleRow.CredentialVersion
 				}
 				if err := ensure(ctx, broken, c, stored); (err == nil) != (op == OpSetPassword) { // A new role gets its password in CREATE ROLE.
 					t.Fatalf("creating with a fault: %v", err)
@@ -48,7 +48,7 @@ func TestLaterStepFails(t *testing.T) {
 				if got := version(); got == "2" && op != OpCreateDatabase {
 					t.Error("a failed reconcile recorded the new version")
 				}
-				old, now := i.CheckLogin(ctx, c.Role, stored, "postgres"), i.CheckLogin(ctx, c.Role, next, "postgres")
+				old, now := i.checkLogin(ctx, c.Role, stored, "postgres"), i.checkLogin(ctx, c.Role, next, "postgres")
 				if (old == nil) == (now == nil) {
 					t.Errorf("want one password to work meanwhile: %v, %v", old, now)
 				}
@@ -56,7 +56,7 @@ func TestLaterStepFails(t *testing.T) {
 				if got := version(); got != "2" {
 					t.Errorf("version %q is recorded", got)
 				}
-				if err := i.CheckLogin(ctx, c.Role, stored, c.Database); !IsLoginRejected(err) {
+				if err := i.checkLogin(ctx, c.Role, stored, c.Database); !errors.Is(err, ErrLoginRejected) {
 					t.Errorf("the earlier password: %v", err)
 				}
 				must(t, "remove", remove(ctx, i, c))
@@ -75,10 +75,10 @@ func TestMissingExtension(t *testing.T) {
 			must(t, "ensure", ensureVersion(ctx, i, c, password, fmt.Sprint(n)))
 			r, err := i.EnsureExtensions(ctx, c, password, []ExtensionSpec{{Name: "no such"}})
 			must(t, "EnsureExtensions", err)
-			if !IsExtensionUnavailable(r[0].Err) {
+			if !errors.Is(r[0].Err, ErrExtensionUnavailable) {
 				t.Errorf("want an unavailable extension, got %v", r[0].Err)
 			}
-			must(t, "login", i.CheckLogin(ctx, c.Role, password, c.Database))
+			must(t, "login", i.checkLogin(ctx, c.Role, password, c.Database))
 		}
 		must(t, "remove", remove(ctx, i, c))
 	})
@@ -89,15 +89,16 @@ func TestMissingExtension(t *testing.T) {
 func TestSpecialCharacters(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
-		v, err := verifier(hostile)
+		v, err := Verifier(testPassword)
 		must(t, "verifier", err)
-		pg.super(t, "postgres", strings.ReplaceAll(pg.part(1), "terdut_admin", ident(hostile+" admin")), "ALTER ROLE "+ident(hostile+" admin")+" PASSWORD "+literal(v))
-		i := open(t, pg.managers[admins], func(c *Config) { c.Username, c.RegistryDatabase = hostile+" admin", hostile+" registry" })
-		c := reservation(hostile)
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		pg.super(t, "postgres", strings.ReplaceAll(pg.part(1), "terdut_admin", ident(testPassword+" admin")),
+			"ALTER ROLE "+ident(testPassword+" admin")+" PASSWORD "+literal(v))
+		i := open(t, pg.managers[admins], func(c *Config) { c.Username, c.RegistryDatabase = testPassword+" admin", testPassword+" registry" })
+		c := reservation(testPassword)
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		conf, err := pgx.ParseConfig(pg.ConnString("postgres"))
 		must(t, "ParseConfig", err)
-		conf.User, conf.Password, conf.Database = c.Role, hostile, c.Database
+		conf.User, conf.Password, conf.Database = c.Role, testPassword, c.Database
 		conn, err := pgx.ConnectConfig(ctx, conf)
 		if err != nil {
 			t.Fatal("another client cannot log in")
@@ -105,7 +106,7 @@ func TestSpecialCharacters(t *testing.T) {
 		_ = conn.Close(ctx)
 		must(t, "remove", remove(ctx, i, c))
 		i.Close()
-		pg.super(t, "postgres", "DROP DATABASE "+ident(hostile+" registry"), "DROP ROLE "+ident(hostile+" admin"))
+		pg.super(t, "postgres", "DROP DATABASE "+ident(testPassword+" registry"), "DROP ROLE "+ident(testPassword+" admin"))
 	})
 }
 
@@ -126,14 +127,14 @@ func TestIPv6(t *testing.T) {
 			t.Error("not encrypted")
 		}
 		c := reservation("ipv6")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		must(t, "remove", remove(ctx, i, c))
 		_, err = open(t, pg.managers[admins], ipv6, func(c *Config) { c.Database = "nowhere" }).Probe(ctx)
-		if want := fmt.Sprintf("[::1]:%d", pg.Port); !IsNotFound(err) || !strings.Contains(err.Error(), want) {
+		if want := fmt.Sprintf("[::1]:%d", pg.Port); !errors.Is(err, ErrNotFound) || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with the address %s, got %v", want, err)
 		}
 	})
-	if _, err := New(Config{Host: "[::1]", Username: "u"}); !IsUnsupported(err) {
+	if _, err := New(Config{Host: "[::1]", Username: "u"}); !errors.Is(err, ErrUnsupported) {
 		t.Errorf("brackets in a host: %v", err)
 	}
 }
@@ -169,7 +170,7 @@ func TestVerifierLogsIn(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		passwords := map[string]string{
 			"ASCII":      "correct horse battery staple",
-			"Hostile":    hostile,
+			"Special":    testPassword,
 			"Spaces":     "  leading and trailing  ",
 			"Umlaut":     "pässwörd",
 			"Decomposed": "pa\u0308sswort",
@@ -187,13 +188,13 @@ func TestVerifierLogsIn(t *testing.T) {
 				c := reservation("scram " + name)
 				login := func(what string) {
 					t.Helper()
-					if err := i.CheckLogin(ctx, c.Role, password, "postgres"); err != nil {
+					if err := i.checkLogin(ctx, c.Role, password, "postgres"); err != nil {
 						t.Errorf("%s does not accept the password", what)
 					}
 				}
 				_, err := i.Reserve(ctx, c)
 				must(t, "Reserve", err)
-				_, err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: password})
+				err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: password})
 				must(t, "EnsureRole", err)
 				login("our verifier")
 				pg.super(t, "postgres", "ALTER ROLE "+ident(c.Role)+" PASSWORD "+literal(password))
@@ -214,19 +215,19 @@ func TestEmptyPassword(t *testing.T) {
 			if _, err := i.Reserve(ctx, c); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: p}); !IsInvalidPassword(err) {
+			if err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: p}); !errors.Is(err, ErrInvalidPassword) {
 				t.Errorf("creating with an empty password: %v", err)
 			}
 		}
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 		for _, p := range []string{" ", "\n", "\t \r\n", "latin1 \xe9", "a\x00b"} {
-			if _, err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: p}); !IsInvalidPassword(err) {
+			if err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: p}); !errors.Is(err, ErrInvalidPassword) {
 				t.Errorf("changing to an empty password: %v", err)
 			}
 		}
-		_, err := i.EnsureRole(ctx, c, anyRole)
+		err := i.EnsureRole(ctx, c, anyRole)
 		must(t, "EnsureRole", err)
-		must(t, "the old password", i.CheckLogin(ctx, c.Role, hostile, c.Database))
+		must(t, "the old password", i.checkLogin(ctx, c.Role, testPassword, c.Database))
 		must(t, "remove", remove(ctx, i, c))
 	})
 }
@@ -241,27 +242,27 @@ func TestRotation(t *testing.T) {
 		must(t, "ensure", ensure(ctx, i, c, "first"))
 
 		broken := open(t, pg.managers[admins], failing(OpCommit))
-		if _, err := broken.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: "second"}); err == nil {
+		if err := broken.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: "second"}); err == nil {
 			t.Error("a failed commit was not reported")
 		}
-		must(t, "old password after a failed commit", i.CheckLogin(ctx, c.Role, "first", c.Database))
+		must(t, "old password after a failed commit", i.checkLogin(ctx, c.Role, "first", c.Database))
 
-		_, err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: "second"})
+		err := i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: "second"})
 		must(t, "EnsureRole", err)
-		must(t, "new password", i.CheckLogin(ctx, c.Role, "second", c.Database))
-		if err := i.CheckLogin(ctx, c.Role, "first", c.Database); !IsLoginRejected(err) {
+		must(t, "new password", i.checkLogin(ctx, c.Role, "second", c.Database))
+		if err := i.checkLogin(ctx, c.Role, "first", c.Database); !errors.Is(err, ErrLoginRejected) {
 			t.Errorf("the old password: %v", err)
 		}
 		f, err := i.Observe(ctx, c.Names)
 		must(t, "Observe", err)
-		if f.RoleRecord.CredentialVersion != "1" {
-			t.Errorf("version %q was recorded without a proof", f.RoleRecord.CredentialVersion)
+		if f.RoleRow.CredentialVersion != "1" {
+			t.Errorf("version %q was recorded without a proof", f.RoleRow.CredentialVersion)
 		}
 		must(t, "RecordCredential", i.RecordCredential(ctx, c, "2"))
 		f, err = i.Observe(ctx, c.Names)
 		must(t, "Observe", err)
-		if f.RoleRecord.CredentialVersion != "2" {
-			t.Errorf("version %q is recorded, want 2", f.RoleRecord.CredentialVersion)
+		if f.RoleRow.CredentialVersion != "2" {
+			t.Errorf("version %q is recorded, want 2", f.RoleRow.CredentialVersion)
 		}
 		must(t, "remove", remove(ctx, i, c))
 	})

@@ -10,38 +10,21 @@ type ProbeResult struct {
 	ServerFacts
 	// Superuser is true if the management role is a superuser.
 	Superuser bool
-	// Missing has the sorted names of missing privileges: CREATEDB, CREATEROLE, or CONNECT on the
-	// registry database.
+	// Missing has the sorted names of missing privileges.
 	Missing []string
-	// RegistryExists is true if the registry database exists. Otherwise the provider needs CREATEDB
-	// to create it.
-	RegistryExists bool
 }
+
+const probeSQL = `SELECT rolsuper, ARRAY(SELECT name FROM (VALUES ('CREATEDB', rolcreatedb), ('CREATEROLE', rolcreaterole),
+		('CONNECT on database "' || datname || '"', has_database_privilege(d.oid, 'CONNECT'))) privileges (name, granted)
+		WHERE NOT granted AND NOT rolsuper ORDER BY name)
+	FROM pg_roles LEFT JOIN pg_database d ON datname = $1 WHERE rolname = current_user`
 
 // Probe connects to Config.Database, and reads the version of the server and the privileges of the
 // management role.
 func (i *Instance) Probe(ctx context.Context) (*ProbeResult, error) {
 	p := &ProbeResult{}
-	err := i.with(ctx, management, i.cfg.Database, func(s *session) error {
+	return p, i.asManager(ctx, management, i.cfg.Database, func(s *session) error {
 		p.ServerFacts = s.server()
-		var createDB, createRole, connect bool
-		_, err := s.row(ctx, OpRead, i.cfg.Username, `SELECT r.rolsuper, r.rolcreatedb, r.rolcreaterole, d.oid IS NOT NULL,
-			coalesce(has_database_privilege(d.oid, 'CONNECT'), true)
-			FROM pg_roles r LEFT JOIN pg_database d ON d.datname = $1 WHERE r.rolname = current_user`,
-			[]any{i.cfg.RegistryDatabase}, &p.Superuser, &createDB, &createRole, &p.RegistryExists, &connect)
-		p.Missing = nil
-		for _, m := range []struct {
-			has  bool
-			name string
-		}{{connect, `CONNECT on database "` + i.cfg.RegistryDatabase + `"`}, {createDB, "CREATEDB"}, {createRole, "CREATEROLE"}} {
-			if !m.has && !p.Superuser {
-				p.Missing = append(p.Missing, m.name)
-			}
-		}
-		return err
+		return s.scan(ctx, i.cfg.Username, probeSQL, []any{i.cfg.RegistryDatabase}, &p.Superuser, &p.Missing)
 	})
-	if err != nil {
-		return nil, err
-	}
-	return p, nil
 }

@@ -1,23 +1,23 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
-	"fmt"
-
-	"github.com/jackc/pgx/v5"
+	"errors"
+	"time"
 )
 
 const (
 	registrySchema = "terdut_registry"
 	registryTable  = registrySchema + ".object"
 	heartbeatTable = registrySchema + ".heartbeat"
-	// registryLock is the key of the advisory lock for migrations. It can be any number.
-	registryLock = 7018541
+	// schemaVersion lets a release recognise the registry of a later one.
+	schemaVersion = "1"
 )
 
-// migrations create the registry. A released migration never changes.
-var migrations = []string{
-	`CREATE TABLE ` + registryTable + ` (
+const schemaSQL = `CREATE SCHEMA ` + registrySchema + `
+	CREATE VIEW version AS SELECT ` + schemaVersion + ` AS version
+	CREATE TABLE object (
 		kind text NOT NULL CHECK (kind IN ('role', 'database')),
 		name text COLLATE "C" NOT NULL,
 		state text NOT NULL CHECK (state IN ('reserved', 'created', 'retained')),
@@ -30,136 +30,276 @@ var migrations = []string{
 		holder text NOT NULL,
 		deletion_policy text NOT NULL,
 		credential_version text NOT NULL DEFAULT '',
-		credential_time timestamptz NOT NULL DEFAULT 'epoch',
+		credential_time timestamptz NOT NULL,
 		created_at timestamptz NOT NULL DEFAULT now(),
 		updated_at timestamptz NOT NULL DEFAULT now(),
-		PRIMARY KEY (kind, name))`,
+		PRIMARY KEY (kind, name))
+	CREATE TABLE heartbeat (
+		config text PRIMARY KEY,
+		beat timestamptz NOT NULL,
+		updated_at timestamptz NOT NULL DEFAULT now())`
+
+// A State is the state of a registry row.
+type State string
+
+const (
+	// StateReserved means that the name belongs to the owner. The object may not exist yet.
+	StateReserved State = "reserved"
+	// StateCreated means that the object was created or adopted.
+	StateCreated State = "created"
+	// StateRetained means that the owner was deleted, and its policy keeps the object.
+	StateRetained State = "retained"
+)
+
+// A RegistryRow says who owns a role or database.
+type RegistryRow struct {
+	Kind           Kind
+	Name           string
+	State          State
+	OID            uint32 // 0 until the object was created.
+	ServerIdentity string
+	Owner          Owner
+	DeletionPolicy string
+	// CredentialVersion is the version of the last password that logged in.
+	CredentialVersion string
+	// CredentialTime is when CredentialVersion was last set to a new version.
+	CredentialTime time.Time
+	CreatedAt      time.Time
+	// Abandoned is true if the owner retained all its objects, and none of them exists any more.
+	Abandoned bool
 }
 
-// EnsureRegistry creates the registry database and its tables if they do not exist. After it
-// succeeded once, it does nothing.
-func (i *Instance) EnsureRegistry(ctx context.Context) error {
-	if err := i.wait(ctx, i.migrating, i.cfg.RegistryDatabase); err != nil {
+// ensureRegistry creates the registry database and its schema if they do not exist. Concurrent
+// callers wait for the first one, so that they open no connections in vain.
+func (i *Instance) ensureRegistry(ctx context.Context) error {
+	name := i.cfg.RegistryDatabase
+	if err := i.wait(ctx, i.registryLock, name); err != nil {
 		return err
 	}
-	defer func() { <-i.migrating }()
-	i.mu.Lock()
-	done := i.registry
-	i.mu.Unlock()
-	if done {
+	defer func() { <-i.registryLock }()
+	if i.registryExists.Load() {
 		return nil
 	}
-	migrate := func() error {
-		return i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) error { return s.migrate(ctx) })
-	}
-	err := migrate()
-	if hasCode(err, "3D000") {
-		if err := i.createRegistry(ctx); err != nil {
+	err := i.read(ctx, func(s *session) error {
+		exists := false
+		if err := s.scan(ctx, name, "SELECT true FROM pg_database WHERE datname = $1", []any{name}, &exists); err != nil || exists {
 			return err
 		}
-		err = migrate()
+		return s.exec(ctx, OpCreateRegistry, name, "CREATE DATABASE "+ident(name)+" TEMPLATE template0")
+	})
+	if err == nil {
+		err = i.inRegistry(ctx, func(s *session) error {
+			return s.inTx(ctx, name, func() error { return s.ensureSchema(ctx) })
+		})
+	}
+	i.registryExists.Store(err == nil)
+	return err
+}
+
+// ensureSchema creates the schema, and closes a database that only has the registry to other roles.
+func (s *session) ensureSchema(ctx context.Context) error {
+	name := s.database
+	if err := s.lock(ctx, name, lockKey("schema", registrySchema)); err != nil {
+		return err
+	}
+	var exists, public bool
+	err := s.scan(ctx, name, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1),
+		pg_get_userbyid(datdba) = current_user AND has_database_privilege('public', oid, 'CONNECT, CREATE, TEMPORARY')
+		FROM pg_database WHERE datname = current_database()`, []any{registrySchema}, &exists, &public)
+	version := schemaVersion
+	if err == nil && exists {
+		err = s.scan(ctx, name, "SELECT version::text FROM "+registrySchema+".version", nil, &version)
 	}
 	if err != nil {
 		return err
 	}
-	i.mu.Lock()
-	i.registry = true
-	i.mu.Unlock()
-	return nil
-}
-
-func (i *Instance) createRegistry(ctx context.Context) error {
-	return i.with(ctx, management, i.cfg.Database, func(s *session) error {
-		name := i.cfg.RegistryDatabase
-		var exists bool
-		_, err := s.row(ctx, OpRead, name, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", []any{name}, &exists)
-		if err != nil || exists {
-			return err // Another process may have created it.
-		}
-		_, err = s.exec(ctx, OpCreateRegistry, name, "CREATE DATABASE "+ident(name)+" TEMPLATE template0")
-		return err
-	})
-}
-
-// migrate runs all missing migrations in one transaction.
-func (s *session) migrate(ctx context.Context) error {
-	name := s.database
-	return s.inTx(ctx, name, func() error {
-		var ignored any
-		if _, err := s.row(ctx, OpMigrateRegistry, name, "SELECT pg_advisory_xact_lock($1)::text", []any{int64(registryLock)}, &ignored); err != nil {
-			return err
-		}
-		var exists, public bool
-		_, err := s.row(ctx, OpRead, name, `SELECT to_regclass('`+registrySchema+`.version') IS NOT NULL,
-			pg_get_userbyid(d.datdba) = current_user AND EXISTS (SELECT FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a WHERE a.grantee = 0)
-			FROM pg_database d WHERE d.datname = current_database()`, nil, &exists, &public)
-		if err != nil {
-			return err
-		}
-		version := 0
-		if exists {
-			if _, err := s.row(ctx, OpRead, name, "SELECT coalesce(max(version), 0) FROM "+registrySchema+".version", nil, &version); err != nil {
-				return err
-			}
-		}
-		if version > len(migrations) {
-			return &Error{Op: OpMigrateRegistry, Subject: name, class: classUnsupported,
-				Message: fmt.Sprintf("it has version %d of a newer release, and this release supports version %d", version, len(migrations))}
-		}
-		var statements []string
-		if public && name != s.i.cfg.Database {
-			// No other role needs access to the registry database.
-			statements = append(statements, "REVOKE ALL ON DATABASE "+ident(name)+" FROM PUBLIC")
-		}
-		if !exists {
-			statements = append(statements, "CREATE SCHEMA "+registrySchema,
-				"CREATE TABLE "+registrySchema+".version (version int PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())")
-		}
-		for n := version; n < len(migrations); n++ {
-			statements = append(statements, migrations[n], fmt.Sprintf("INSERT INTO %s.version (version) VALUES (%d)", registrySchema, n+1))
-		}
-		for _, sql := range statements {
-			if _, err := s.exec(ctx, OpMigrateRegistry, name, sql); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// put creates or replaces a record.
-func (s *session) put(ctx context.Context, op Op, r Record) error {
-	_, err := s.exec(ctx, op, r.Name, `INSERT INTO `+registryTable+` AS o (kind, name, state, oid, server_identity, control_plane, owner_uid,
-			owner_namespace, owner_name, holder, deletion_policy, credential_version)
-			VALUES ($1, $2, $3, nullif($4::oid, 0), $5, $6, $7, $8, $9, $10, $11, $12)
-		ON CONFLICT (kind, name) DO UPDATE SET state = excluded.state, oid = excluded.oid, server_identity = excluded.server_identity,
-			control_plane = excluded.control_plane, owner_uid = excluded.owner_uid, owner_namespace = excluded.owner_namespace,
-			owner_name = excluded.owner_name, holder = excluded.holder, deletion_policy = excluded.deletion_policy, credential_version = excluded.credential_version,
-			credential_time = CASE WHEN excluded.credential_version IN ('', o.credential_version) THEN o.credential_time ELSE now() END,
-			updated_at = now()`,
-		string(r.Kind), r.Name, string(r.State), r.OID, r.ServerIdentity, r.Owner.ControlPlane, r.Owner.UID, r.Owner.Namespace, r.Owner.Name, r.Owner.Holder,
-		r.DeletionPolicy, r.CredentialVersion)
-	return err
-}
-
-// forget deletes a record.
-func (s *session) forget(ctx context.Context, r *Record) error {
-	_, err := s.exec(ctx, OpForget, r.Name, "DELETE FROM "+registryTable+" WHERE kind = $1 AND name = $2 AND owner_uid = $3",
-		string(r.Kind), r.Name, r.Owner.UID)
-	return err
-}
-
-// Recorded returns the sorted names of the databases that are recorded for a holder. Without a
-// registry there are none.
-func (i *Instance) Recorded(ctx context.Context, controlPlane, holder string) ([]string, error) {
-	var names []string
-	err := i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) (err error) {
-		names, err = rows(ctx, s, OpRead, "registry", `SELECT name FROM `+registryTable+`
-			WHERE kind = 'database' AND control_plane = $1 AND holder = $2 ORDER BY name`, []any{controlPlane, holder}, pgx.RowTo[string])
-		return err
-	})
-	if hasCode(err, "3D000", "42P01", "3F000") {
-		return nil, nil
+	if version != schemaVersion {
+		return errorf(ErrUnsupported, "the registry in database %q has the schema of a newer release: upgrade the provider", name)
 	}
-	return names, err
+	return s.apply(ctx, name,
+		step{public && name != s.i.cfg.Database, OpCreateSchema, "REVOKE ALL ON DATABASE " + ident(name) + " FROM PUBLIC"},
+		step{!exists, OpCreateSchema, schemaSQL})
+}
+
+// permit returns an error if a name is invalid, or if this cluster is a restored copy.
+func (i *Instance) permit(ctx context.Context, r Reservation) error {
+	if err := r.validate(); err != nil {
+		return err
+	}
+	return i.CheckCopy(ctx)
+}
+
+// write is the start of each change. It runs f in the registry database if the change is permitted.
+func (i *Instance) write(ctx context.Context, r Reservation, f func(*session) error) error {
+	if err := i.permit(ctx, r); err != nil {
+		return err
+	}
+	return i.inRegistry(ctx, f)
+}
+
+// transact runs change in a transaction with the current facts, whose registry rows are locked. It
+// first takes the given advisory locks, which protect names that have no row yet.
+func (i *Instance) transact(ctx context.Context, r Reservation, change func(*session, *Facts) error, locks ...int64) error {
+	return i.write(ctx, r, func(s *session) error {
+		return s.inTx(ctx, r.Database, func() error {
+			if err := s.lock(ctx, r.Database, locks...); err != nil {
+				return err
+			}
+			f, err := s.facts(ctx, r.Names, true)
+			if err != nil {
+				return err
+			}
+			return change(s, f)
+		})
+	})
+}
+
+// Reserve registers the owner of the database and its roles in one transaction, or adopts them if
+// an administrator allows it. It returns the errors of Facts.Preflight and CheckQuota.
+func (i *Instance) Reserve(ctx context.Context, r Reservation) (facts *Facts, err error) {
+	if err := i.permit(ctx, r); err != nil {
+		return nil, err
+	}
+	if err := i.ensureRegistry(ctx); err != nil {
+		return nil, err
+	}
+	// Another reservation can have the same role for another database. The order prevents deadlocks.
+	err = i.transact(ctx, r, func(s *session, f *Facts) error {
+		facts = f
+		return s.reserveAll(ctx, f, r)
+	}, lockKey(KindDatabase, r.Database), lockKey(KindRole, r.Role))
+	if errors.Is(err, errNoRegistry) {
+		i.registryExists.Store(false) // It was dropped. The next call creates it again.
+	}
+	return facts, err
+}
+
+func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err error) {
+	if err := f.Preflight(r); err != nil {
+		return err
+	}
+	if f.WouldCreate(KindDatabase, r) && r.MaxDatabases > 0 {
+		// With this lock, two new databases count each other.
+		if err := s.lock(ctx, r.Database, lockKey("namespace", r.Owner.ControlPlane+" "+r.Owner.Namespace)); err != nil {
+			return err
+		}
+		if err := s.checkQuota(ctx, r); err != nil {
+			return err
+		}
+	}
+	// Both inputs are from before the first change, because that of the database uses both rows.
+	role, database := f.input(KindRole, r), f.input(KindDatabase, r)
+	if f.RoleRow, err = s.reserve(ctx, role); err != nil {
+		return err
+	}
+	if f.DatabaseRow, err = s.reserve(ctx, database); err != nil {
+		return err
+	}
+	if f.Second != nil && f.Second.RoleRow != nil { // It has no row before the first rotation.
+		f.Second.RoleRow, err = s.reserve(ctx, f.Second.input(KindRole, r))
+	}
+	return err
+}
+
+// reserve writes and returns the row of one role or database.
+func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow, error) {
+	row := RegistryRow{Kind: in.Kind, Name: in.Name, State: StateReserved}
+	if in.Row != nil {
+		row = *in.Row
+	}
+	row.Owner, row.DeletionPolicy, row.Abandoned = in.Owner, in.DeletionPolicy, false
+	row.ServerIdentity = cmp.Or(row.ServerIdentity, s.identity)
+	switch d := in.decide(); {
+	case in.OID == 0:
+		// EnsureRole or EnsureDatabase creates the object and registers its OID.
+		row.reset(StateReserved, 0, s.identity)
+	case d.Ownership == Adoptable || d.Presence == Replaced:
+		row.reset(StateCreated, in.OID, s.identity)
+	case row.OID != 0:
+		row.State = StateCreated
+	}
+	return &row, s.putRow(ctx, OpReserve, in.Row, row)
+}
+
+// reset makes the row describe another object, for which no password has been verified yet.
+func (r *RegistryRow) reset(state State, oid uint32, serverIdentity string) {
+	r.State, r.OID, r.ServerIdentity, r.CredentialVersion = state, oid, serverIdentity, ""
+}
+
+// CheckQuota returns an ErrQuotaExceeded if the namespace cannot have another database.
+func (i *Instance) CheckQuota(ctx context.Context, r Reservation) error {
+	if r.MaxDatabases == 0 {
+		return nil
+	}
+	err := i.inRegistry(ctx, func(s *session) error { return s.checkQuota(ctx, r) })
+	if errors.Is(err, errNoRegistry) {
+		return nil
+	}
+	return err
+}
+
+// checkQuota counts the databases of the namespace, without retained ones that were dropped.
+func (s *session) checkQuota(ctx context.Context, r Reservation) error {
+	var n int
+	err := s.scan(ctx, "registry", `SELECT count(*) FROM `+registryTable+` o WHERE kind = 'database' AND control_plane = $1 AND owner_namespace = $2
+		AND (state <> 'retained' OR EXISTS (SELECT FROM pg_database WHERE datname = o.name))`, []any{r.Owner.ControlPlane, r.Owner.Namespace}, &n)
+	if err != nil || n < r.MaxDatabases {
+		return err
+	}
+	return errorf(ErrQuotaExceeded, "namespace %q has %d databases on this server, including retained ones, and may have %d: "+
+		"delete a database that is not needed, or ask an administrator to raise the limit", r.Owner.Namespace, n, r.MaxDatabases)
+}
+
+// RecordCredential stores the version of the password with which the role has logged in. The
+// version must not be secret.
+func (i *Instance) RecordCredential(ctx context.Context, r Reservation, version string) error {
+	return i.transact(ctx, r, func(s *session, f *Facts) error {
+		if !f.RoleRow.ownedBy(r.Owner) || f.RoleRow.CredentialVersion == version {
+			return nil
+		}
+		f.RoleRow.CredentialVersion, f.RoleRow.CredentialTime = version, f.Time
+		return s.putRow(ctx, OpRegister, nil, *f.RoleRow)
+	})
+}
+
+// putRow creates or replaces a registry row, unless it equals the previous one.
+func (s *session) putRow(ctx context.Context, op Op, previous *RegistryRow, r RegistryRow) error {
+	if previous != nil && *previous == r {
+		return nil
+	}
+	const (
+		columns = "state, oid, server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, deletion_policy, " +
+			"credential_version, credential_time, updated_at"
+		values = "$3, nullif($4::oid, 0), $5, $6, $7, $8, $9, $10, $11, $12, $13, now()"
+	)
+	return s.exec(ctx, op, r.Name, `INSERT INTO `+registryTable+` (kind, name, `+columns+`) VALUES ($1, $2, `+values+`)
+		ON CONFLICT (kind, name) DO UPDATE SET (`+columns+`) = (`+values+`)`,
+		r.Kind, r.Name, r.State, r.OID, r.ServerIdentity, r.Owner.ControlPlane, r.Owner.UID, r.Owner.Namespace, r.Owner.Name, r.Owner.Holder,
+		r.DeletionPolicy, r.CredentialVersion, r.CredentialTime)
+}
+
+func (s *session) deleteRow(ctx context.Context, r *RegistryRow) error {
+	return s.exec(ctx, OpUnregister, r.Name, "DELETE FROM "+registryTable+" WHERE kind = $1 AND name = $2 AND owner_uid = $3", r.Kind, r.Name, r.Owner.UID)
+}
+
+// dropOwned calls drop if the role or database exists and belongs to the owner, and then deletes
+// its registry row.
+func (s *session) dropOwned(ctx context.Context, f *Facts, k Kind, r Reservation, drop func() error) error {
+	r.AdoptionRules = AdoptionRules{}
+	in := f.input(k, r)
+	switch d := in.decide(); {
+	case in.Row == nil && in.OID == 0:
+		return nil
+	case in.Row != nil && d.Ownership == NotRegistered:
+		// Another client created the object after the reservation. Only the row belongs to the owner.
+	case d.Ownership != Ours:
+		return &ConflictError{Kind: k, Name: in.Name, Decision: d}
+	case d.Presence == Replaced:
+		return IdentityChangedError(k, in.Name)
+	case d.Presence == Present:
+		if err := drop(); err != nil {
+			return err
+		}
+	}
+	return s.deleteRow(ctx, in.Row)
 }

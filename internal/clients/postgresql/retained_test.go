@@ -23,7 +23,7 @@ func TestRetained(t *testing.T) {
 		kept, live, other := reservation("left behind"), reservation("in use"), reservation("of another cluster")
 		kept.Owner.ControlPlane, live.Owner.ControlPlane = "retained", "retained"
 		for _, c := range []Reservation{kept, live, other} {
-			must(t, "ensure", ensure(ctx, i, c, hostile))
+			must(t, "ensure", ensure(ctx, i, c, testPassword))
 		}
 		must(t, "Retain", i.Retain(ctx, kept))
 		must(t, "Retain", i.Retain(ctx, other))
@@ -51,7 +51,7 @@ func TestRetained(t *testing.T) {
 		_, err = i.DropRole(ctx, found)
 		must(t, "DropRole", err)
 		if n := pg.count(t, "retained", kept.Database); n != 0 {
-			t.Errorf("%d objects and records remain", n)
+			t.Errorf("%d objects and registry rows remain", n)
 		}
 	})
 }
@@ -68,10 +68,10 @@ func TestDisappeared(t *testing.T) {
 			c.Owner.ControlPlane, c.Owner.Holder = "disappeared", "holder of "+c.Database
 		}
 		for _, c := range []Reservation{gone, owned, held} {
-			must(t, "ensure", ensure(ctx, i, c, hostile))
+			must(t, "ensure", ensure(ctx, i, c, testPassword))
 		}
 		existing := func(context.Context) (map[string]bool, error) {
-			return map[string]bool{owned.Owner.UID: true, held.Owner.Holder: true}, ensure(ctx, i, created, hostile)
+			return map[string]bool{owned.Owner.UID: true, held.Owner.Holder: true}, ensure(ctx, i, created, testPassword)
 		}
 		got, err := i.Retained(ctx, "disappeared", existing)
 		must(t, "Retained", err)

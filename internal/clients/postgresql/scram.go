@@ -19,9 +19,9 @@ const (
 	scramSaltBytes  = 16
 )
 
-// ValidatePassword returns an error that satisfies IsInvalidPassword if a password is empty or
+// validatePassword returns an ErrInvalidPassword if a password is empty or
 // blank, is not valid UTF-8, or contains a NUL. PostgreSQL treats an empty password as no password.
-func ValidatePassword(password string) error {
+func validatePassword(password string) error {
 	var reason string
 	switch {
 	case strings.TrimSpace(password) == "":
@@ -33,17 +33,13 @@ func ValidatePassword(password string) error {
 	default:
 		return nil
 	}
-	return &Error{Op: OpValidate, Message: "password cannot be used: " + reason, class: classInvalidPassword}
+	return errorf(ErrInvalidPassword, "password cannot be used: %s", reason)
 }
 
-// Verifier returns the SCRAM-SHA-256 verifier that PostgreSQL stores for a password, so that an
-// administrator can set a password without sending it to the server.
-func Verifier(password string) (string, error) { return verifier(password) }
-
-// verifier returns the SCRAM-SHA-256 verifier that PostgreSQL stores for a password. RFC 5802 and
+// Verifier returns the SCRAM-SHA-256 verifier that PostgreSQL stores for a password. RFC 5802 and
 // RFC 7677 describe the computation, and the documentation of pg_authid the format.
-func verifier(password string) (string, error) {
-	if err := ValidatePassword(password); err != nil {
+func Verifier(password string) (string, error) {
+	if err := validatePassword(password); err != nil {
 		return "", err
 	}
 	salt := make([]byte, scramSaltBytes)
@@ -54,7 +50,7 @@ func verifier(password string) (string, error) {
 func verifierWith(password string, salt []byte) (string, error) {
 	salted, err := pbkdf2.Key(sha256.New, prepare(password), salt, scramIterations, sha256.Size)
 	if err != nil {
-		return "", &Error{Op: OpValidate, Message: "cannot derive a key from the password", class: classInvalidPassword}
+		return "", errorf(ErrInvalidPassword, "cannot derive a key from the password")
 	}
 	stored := sha256.Sum256(mac(salted, "Client Key"))
 	b64 := base64.StdEncoding.EncodeToString
@@ -70,13 +66,6 @@ func mac(key []byte, message string) []byte {
 // prepare applies SASLprep (RFC 4013). Like PostgreSQL and libpq, it does not change ASCII
 // passwords, and passwords that the profile does not allow.
 func prepare(password string) string {
-	ascii := true
-	for i := range len(password) {
-		ascii = ascii && password[i] < 0x80
-	}
-	if ascii {
-		return password
-	}
 	p, err := stringprep.SASLprep.Prepare(password)
 	if err != nil || p == "" {
 		return password

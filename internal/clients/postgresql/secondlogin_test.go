@@ -2,6 +2,7 @@ package postgresql
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 
@@ -22,9 +23,9 @@ func withSecond(ctx context.Context, t *testing.T, i *Instance, name string) Res
 	must(t, "ensure", ensure(ctx, i, c, "first"))
 	_, err := i.Reserve(ctx, c.SecondLogin())
 	must(t, "Reserve", err)
-	_, err = i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, "second"))
+	err = i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, "second"))
 	must(t, "EnsureRole", err)
-	must(t, "login", i.CheckLogin(ctx, c.Second, "second", c.Database))
+	must(t, "login", i.checkLogin(ctx, c.Second, "second", c.Database))
 	return c
 }
 
@@ -65,7 +66,7 @@ func TestSecondLogin(t *testing.T) {
 		if diff := cmp.Diff([]string{"membership"}, secondDrift(ctx, t, i, c)); diff != "" {
 			t.Errorf("drift after a change of the owner's settings: -want, +got:\n%s", diff)
 		}
-		_, err := i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
+		err := i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
 		must(t, "EnsureRole", err)
 
 		conn := pg.session(t, c.Second, "second", c.Database)
@@ -76,7 +77,8 @@ func TestSecondLogin(t *testing.T) {
 		}
 		got := make([]string, 5)
 		must(t, "settings", conn.QueryRow(ctx, `SELECT current_user, (SELECT tableowner FROM pg_tables WHERE tablename = 'data'),
-			current_setting('search_path'), current_setting('statement_timeout'), current_setting('default_text_search_config')`).Scan(&got[0], &got[1], &got[2], &got[3], &got[4]))
+			current_setting('search_path'), current_setting('statement_timeout'), current_setting('default_text_search_config')`).
+			Scan(&got[0], &got[1], &got[2], &got[3], &got[4]))
 		if diff := cmp.Diff([]string{c.Role, c.Role, `"Shop, data", "$user", public`, "7min", "pg_catalog.simple"}, got); diff != "" {
 			t.Errorf("session of the second login: -want, +got:\n%s", diff)
 		}
@@ -88,30 +90,30 @@ func TestSecondLogin(t *testing.T) {
 		}
 
 		before := writes
-		_, err = i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
+		err = i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
 		must(t, "EnsureRole", err)
 		if drift := secondDrift(ctx, t, i, c); len(drift) > 0 || writes != before {
 			t.Errorf("drift remains: %v, and %d writes without drift", drift, writes-before)
 		}
 		pg.super(t, "postgres", "ALTER ROLE "+ident(c.Second)+" IN DATABASE "+ident(c.Database)+" SET role = 'none'")
-		_, err = i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
+		err = i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
 		must(t, "EnsureRole", err)
 		if drift := secondDrift(ctx, t, i, c); len(drift) > 0 {
 			t.Errorf("drift remains: %v", drift)
 		}
 
-		must(t, "DisableLogin", i.DisableLogin(ctx, c))
-		if err := i.CheckLogin(ctx, c.Role, "first", c.Database); !IsLoginRejected(err) {
+		must(t, "Revoke", i.Revoke(ctx, c, Revocation{}))
+		if err := i.checkLogin(ctx, c.Role, "first", c.Database); !errors.Is(err, ErrLoginRejected) {
 			t.Errorf("login of the owner role without LOGIN: %v", err)
 		}
-		must(t, "login", i.CheckLogin(ctx, c.Second, "second", c.Database))
+		must(t, "login", i.checkLogin(ctx, c.Second, "second", c.Database))
 
 		must(t, "DropDatabase", i.DropDatabase(ctx, c, true)) // The session is still open.
 		for _, c := range []Reservation{c.SecondLogin(), c} {
 			kept, err := i.DropRole(ctx, c)
 			must(t, "DropRole", err)
 			if n := pg.count(t, registryOf(i.cfg), c.Role); n != 0 {
-				t.Errorf("%d objects and records of %q remain, kept %v", n, c.Role, kept)
+				t.Errorf("%d objects and registry rows of %q remain, kept %v", n, c.Role, kept)
 			}
 		}
 	})
@@ -127,7 +129,7 @@ func TestSecondLoginSearchPath(t *testing.T) {
 		pg.super(t, "shared registry", "CREATE TABLE public.calls (role text)", "GRANT INSERT, SELECT ON public.calls TO PUBLIC",
 			`CREATE FUNCTION public.set_config(text, text, boolean) RETURNS text LANGUAGE sql AS 'INSERT INTO public.calls VALUES (current_user) RETURNING role'`)
 		pg.super(t, "postgres", "ALTER ROLE "+ident(c.Role)+" SET search_path = public, pg_catalog", "ALTER ROLE "+ident(c.Role)+" SET temp_tablespaces = ''")
-		_, err := i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
+		err := i.EnsureRole(ctx, c.SecondLogin(), secondSpec(c, ""))
 		must(t, "EnsureRole", err)
 		if n := query[int](t, pg, "shared registry", "SELECT count(*) FROM public.calls"); n != 0 {
 			t.Error("the management role called a function of the tenant")
@@ -152,12 +154,12 @@ func TestSecondLoginOwnership(t *testing.T) {
 		first := withSecond(ctx, t, i, "two owners")
 		taken := reservation("one owner")
 		taken.Second = first.Second
-		if _, err := i.Reserve(ctx, taken); !IsConflict(err) {
+		if _, err := i.Reserve(ctx, taken); !errors.Is(err, ErrConflict) {
 			t.Errorf("want a conflict, got %v", err)
 		}
 
 		must(t, "Retain", i.Retain(ctx, first))
-		must(t, "login after Retain", i.CheckLogin(ctx, first.Second, "second", first.Database))
+		must(t, "login after Retain", i.checkLogin(ctx, first.Second, "second", first.Database))
 		retained, err := i.Retained(ctx, first.Owner.ControlPlane, nil)
 		must(t, "Retained", err)
 		retained = slices.DeleteFunc(retained, func(r RetainedDatabase) bool { return r.Database != first.Database })
@@ -166,14 +168,14 @@ func TestSecondLoginOwnership(t *testing.T) {
 		}
 		next := reservation(first.Role)
 		next.Second = first.Second
-		if _, err := i.Reserve(ctx, next); !IsConflict(err) {
+		if _, err := i.Reserve(ctx, next); !errors.Is(err, ErrConflict) {
 			t.Errorf("want a conflict, got %v", err)
 		}
-		next.Consents.Adoptions = []Adoption{{Database: next.Database, From: first.Owner.UID, To: "ns/" + next.Owner.Name}}
+		next.AdoptionRules.Adoptions = []Adoption{{Database: next.Database, From: first.Owner.UID, To: "ns/" + next.Owner.Name}}
 		f, err := i.Reserve(ctx, next)
-		must(t, "Reserve with consent", err)
-		if r := f.Second.RoleRecord; r.Owner != next.Owner || r.State != StateCreated || r.CredentialVersion != "" {
-			t.Errorf("record of the second login: %+v", r)
+		must(t, "Reserve with adoption", err)
+		if r := f.Second.RoleRow; r.Owner != next.Owner || r.State != StateCreated || r.CredentialVersion != "" {
+			t.Errorf("registry row of the second login: %+v", r)
 		}
 		must(t, "DropDatabase", i.DropDatabase(ctx, next, true))
 		for _, c := range []Reservation{next.SecondLogin(), next} {

@@ -108,7 +108,7 @@ func startServer(dir string, major int, mods ...func(*postgres.Options)) (*testS
 	if err != nil {
 		return nil, errors.New("cannot connect as superuser")
 	}
-	v, err := verifier(hostile)
+	v, err := Verifier(testPassword)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func startServer(dir string, major int, mods ...func(*postgres.Options)) (*testS
 		base.SSLMode = SSLDisable
 	}
 	admin, super := base, base
-	admin.Username, admin.Password = "terdut_admin", hostile
+	admin.Username, admin.Password = "terdut_admin", testPassword
 	super.Username, super.Password, super.RegistryDatabase = s.Superuser, s.Password, "terdut_super"
 	pg.managers = map[string]Config{admins: admin, supers: super}
 	return pg, nil
@@ -185,7 +185,8 @@ func each(t *testing.T, majors []int, f func(t *testing.T, pg *testServer, manag
 // noSessionsIn verifies that the provider has no sessions in a database.
 func (pg *testServer) noSessionsIn(t *testing.T, database string) {
 	t.Helper()
-	if n := query[int](t, pg, "postgres", "SELECT count(*) FROM pg_stat_activity WHERE datname = $1 AND application_name = $2", database, defaultApplication); n != 0 {
+	if n := query[int](t, pg, "postgres", "SELECT count(*) FROM pg_stat_activity WHERE datname = $1 AND application_name = $2", database,
+		"provider-terdut"); n != 0 {
 		t.Errorf("%d sessions are left in the tenant's database", n)
 	}
 }

@@ -2,18 +2,45 @@ package postgresql
 
 import (
 	"context"
-	"crypto/tls"
+	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
+	"net"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 )
+
+// Limits of the data that a server can send. The largest regular answer has a few kilobytes.
+const (
+	maxReplyBytes   = 1 << 20  // One protocol message. The driver allocates all of it before it arrives.
+	maxAnswerBytes  = 4 << 20  // All data during one statement.
+	maxSessionBytes = 32 << 20 // All data of a session. The driver keeps every parameter that the server reports, so the session is closed then.
+)
+
+var errTooMuchData = errors.New("the server sent too much data")
+
+// A limitedConn fails if the answer to one statement exceeds maxAnswerBytes.
+type limitedConn struct {
+	net.Conn
+
+	session *session
+}
+
+func (c *limitedConn) Read(p []byte) (int, error) {
+	if c.session.answerBytes.Load() > maxAnswerBytes {
+		return 0, errTooMuchData
+	}
+	n, err := c.Conn.Read(p)
+	c.session.answerBytes.Add(int64(n))
+	c.session.totalBytes.Add(int64(n))
+	return n, err
+}
 
 // A session is a connection. It runs all statements of this package.
 type session struct {
@@ -26,113 +53,63 @@ type session struct {
 	// identity is empty if the management role cannot read it.
 	identity string
 
-	budget *budget
-	reused bool
+	answerBytes, totalBytes atomic.Int64
+	// broken is true if the session may still have a transaction or a lock.
 	broken bool
-	since  time.Time
+	// idleSince is zero until the session first returns to the pool.
+	idleSince time.Time
 }
 
-// exec runs a statement that writes.
-func (s *session) exec(ctx context.Context, op Op, subject, sql string, args ...any) (int64, error) {
-	if err := s.hook(ctx, op, subject); err != nil {
-		return 0, err
-	}
-	s.count(1)
-	tag, err := s.conn.Exec(ctx, sql, args...)
-	return tag.RowsAffected(), s.i.wrap(op, subject, err)
-}
-
-// count adds statements to the statistics.
-func (s *session) count(n uint64) {
-	s.i.statements[s.purpose].Add(n)
-	s.budget.next()
-}
-
-func (s *session) hook(ctx context.Context, op Op, subject string) error {
-	if s.i.cfg.Hook == nil {
-		return nil
-	}
-	if err := s.i.cfg.Hook(ctx, op); err != nil {
-		return &Error{Op: op, Subject: subject, Message: firstLine(err.Error()), class: classUnreachable}
-	}
-	return nil
-}
-
-// row reads one row into the targets. It returns false if there is none.
-func (s *session) row(ctx context.Context, op Op, subject, sql string, args []any, targets ...any) (bool, error) {
-	s.count(1)
-	err := s.conn.QueryRow(ctx, sql, args...).Scan(targets...)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return false, nil
-	}
-	return err == nil, s.i.wrap(op, subject, err)
-}
-
-func rows[T any](ctx context.Context, s *session, op Op, subject, sql string, args []any, to pgx.RowToFunc[T]) ([]T, error) {
-	s.count(1)
-	r, err := s.conn.Query(ctx, sql, args...)
+// dial opens a session.
+func (i *Instance) dial(ctx context.Context, p purpose, user Credential, database string) (*session, error) {
+	cc, err := i.connConfig(p, user, database)
 	if err != nil {
-		return nil, s.i.wrap(op, subject, err)
+		return nil, err
 	}
-	out, err := pgx.CollectRows(r, to)
-	return out, s.i.wrap(op, subject, err)
-}
-
-// inTx runs f in a transaction.
-func (s *session) inTx(ctx context.Context, subject string, f func() error) error {
-	s.count(2)
-	tx, err := s.conn.Begin(ctx)
-	if err != nil {
-		return s.i.wrap(OpCommit, subject, err)
-	}
-	err = f()
-	if err == nil {
-		err = s.hook(ctx, OpCommit, subject)
-	}
-	if err == nil {
-		return s.i.wrap(OpCommit, subject, tx.Commit(ctx))
-	}
-	clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
-	defer cancel()
-	if tx.Rollback(clean) != nil {
-		s.broken = true
-	}
-	return err
-}
-
-// locked runs f with the advisory lock of a database name.
-func (s *session) locked(ctx context.Context, database string, f func() error) error {
-	key := lockKey(database)
-	var ignored any
-	if _, err := s.row(ctx, OpLock, database, "SELECT pg_advisory_lock($1)::text", []any{key}, &ignored); err != nil {
-		return err
-	}
-	defer func() {
-		clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
-		defer cancel()
-		if _, err := s.row(clean, OpLock, database, "SELECT pg_advisory_unlock($1)::text", []any{key}, &ignored); err != nil {
-			s.broken = true // The server releases the lock when the session is closed.
+	s, dial := &session{i: i, purpose: p, database: database}, cc.DialFunc
+	cc.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+		c, err := dial(ctx, network, address)
+		if err != nil {
+			return nil, err
 		}
-	}()
-	return f()
+		return &limitedConn{Conn: c, session: s}, nil
+	}
+	op := OpConnect
+	if p == login {
+		op = OpLogin
+	}
+	i.connections[p].Add(1)
+	if s.conn, err = pgx.ConnectConfig(ctx, cc); err != nil {
+		return nil, i.wrap(op, database, err)
+	}
+	var major, minor int
+	_, _ = fmt.Sscanf(s.conn.PgConn().ParameterStatus("server_version"), "%d.%d", &major, &minor) // "18beta1" has no minor version.
+	s.version = major*10000 + minor
+	if p == management {
+		if err := s.identify(ctx); err != nil {
+			s.close()
+			return nil, err
+		}
+	}
+	return s, nil
 }
 
 // identify reads the identity of the server, and rejects a registry that other roles could have
 // changed.
 func (s *session) identify(ctx context.Context) error {
 	if s.version < MinimumVersion {
-		return &Error{Op: OpConnect, Subject: s.database, Address: s.i.cfg.address(), class: classUnsupported,
+		return &Error{Op: OpConnect, Subject: s.database, Address: s.i.cfg.address(), class: ErrUnsupported,
 			Message: fmt.Sprintf("PostgreSQL %d is not supported: use version %d or later", s.version/10000, MinimumVersion/10000)}
 	}
-	_, err := s.row(ctx, OpRead, "server identity", "SELECT system_identifier::text FROM pg_control_system()", nil, &s.identity)
-	if err != nil && !IsInsufficientPrivilege(err) {
+	err := s.scan(ctx, "server identity", "SELECT system_identifier::text FROM pg_control_system()", nil, &s.identity)
+	if err != nil && !errors.Is(err, ErrInsufficientPrivilege) {
 		return err
 	}
 	if s.database != s.i.cfg.RegistryDatabase {
 		return nil
 	}
 	var trusted bool
-	_, err = s.row(ctx, OpRead, s.database, `SELECT bool_and(o.rolname = current_user OR o.rolsuper OR o.rolcreaterole)
+	err = s.scan(ctx, s.database, `SELECT bool_and(o.rolname = current_user OR o.rolsuper OR o.rolcreaterole)
 		FROM pg_roles o WHERE o.oid IN (
 			SELECT datdba FROM pg_database WHERE datname = current_database() UNION ALL SELECT nspowner FROM pg_namespace WHERE nspname = $1)`,
 		[]any{registrySchema}, &trusted)
@@ -140,23 +117,10 @@ func (s *session) identify(ctx context.Context) error {
 		return err
 	}
 	if !trusted {
-		return &Error{Op: OpConnect, Subject: s.database, Address: s.i.cfg.address(), class: classUntrusted,
+		return &Error{Op: OpConnect, Subject: s.database, Address: s.i.cfg.address(), class: ErrUntrusted,
 			Message: "the registry cannot be trusted: the owner of its database or schema must be the management role, or have SUPERUSER or CREATEROLE"}
 	}
 	return nil
-}
-
-// readOnly reports whether the session cannot write.
-func (s *session) readOnly() bool {
-	return s.conn.PgConn().ParameterStatus("in_hot_standby") == "on" || s.conn.PgConn().ParameterStatus("default_transaction_read_only") == "on"
-}
-
-// tlsVersion returns for example "TLS 1.3", or an empty string without TLS.
-func (s *session) tlsVersion() string {
-	if c, ok := s.conn.PgConn().Conn().(*tls.Conn); ok {
-		return tls.VersionName(c.ConnectionState().Version)
-	}
-	return ""
 }
 
 // close closes the connection, and waits until the server has ended the session. The server keeps
@@ -190,22 +154,117 @@ func (s *session) close() {
 	}
 }
 
-// serverVersion parses the parameter server_version, for example "15.18 (Debian 15.18-0+deb12u1)"
-// or "18beta1".
-func serverVersion(c interface{ PgConn() *pgconn.PgConn }) int {
-	text := c.PgConn().ParameterStatus("server_version")
-	number := func(s string) (int, string) {
-		end := strings.IndexFunc(s, func(r rune) bool { return r < '0' || r > '9' })
-		if end < 0 {
-			end = len(s)
+// exec runs a statement that writes.
+func (s *session) exec(ctx context.Context, op Op, subject, sql string, args ...any) error {
+	if err := s.hook(ctx, op, subject); err != nil {
+		return err
+	}
+	return s.call(ctx, op, subject, sql, args...)
+}
+
+// call runs a statement that only affects the session, such as a lock or a setting.
+func (s *session) call(ctx context.Context, op Op, subject, sql string, args ...any) error {
+	s.startStatement()
+	_, err := s.conn.Exec(ctx, sql, args...)
+	return s.i.wrap(op, subject, err)
+}
+
+// A step is a statement that only runs if it is needed.
+type step struct {
+	needed bool
+	op     Op
+	sql    string
+}
+
+// apply runs the steps that are needed, in order.
+func (s *session) apply(ctx context.Context, subject string, steps ...step) error {
+	for _, step := range steps {
+		if !step.needed {
+			continue
 		}
-		n, _ := strconv.Atoi(s[:end])
-		return n, s[end:]
+		if err := s.exec(ctx, step.op, subject, step.sql); err != nil {
+			return err
+		}
 	}
-	major, rest := number(text)
-	minor := 0
-	if strings.HasPrefix(rest, ".") {
-		minor, _ = number(rest[1:])
+	return nil
+}
+
+// scan reads one row into the targets. It does not change them if there is no row.
+func (s *session) scan(ctx context.Context, subject, sql string, args []any, targets ...any) error {
+	_, err := collect(ctx, s, subject, sql, args, func(row pgx.CollectableRow) (any, error) { return nil, row.Scan(targets...) })
+	return err
+}
+
+// collect reads all rows of a query.
+func collect[T any](ctx context.Context, s *session, subject, sql string, args []any, to pgx.RowToFunc[T]) ([]T, error) {
+	s.startStatement()
+	rows, _ := s.conn.Query(ctx, sql, args...) // CollectRows returns the error.
+	out, err := pgx.CollectRows(rows, to)
+	return out, s.i.wrap(OpRead, subject, err)
+}
+
+func (s *session) startStatement() {
+	s.i.statements.Add(1)
+	s.answerBytes.Store(0)
+}
+
+func (s *session) hook(ctx context.Context, op Op, subject string) error {
+	if s.i.cfg.Hook == nil {
+		return nil
 	}
-	return major*10000 + minor
+	if err := s.i.cfg.Hook(ctx, op); err != nil {
+		return &Error{Op: op, Subject: subject, Message: firstLine(err.Error()), class: ErrUnreachable}
+	}
+	return nil
+}
+
+// inTx runs f in a transaction.
+func (s *session) inTx(ctx context.Context, subject string, f func() error) error {
+	s.startStatement()
+	tx, err := s.conn.Begin(ctx)
+	if err != nil {
+		return s.i.wrap(OpCommit, subject, err)
+	}
+	err = f()
+	if err == nil {
+		err = s.hook(ctx, OpCommit, subject)
+	}
+	if err == nil {
+		return s.i.wrap(OpCommit, subject, tx.Commit(ctx))
+	}
+	clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	defer cancel()
+	if tx.Rollback(clean) != nil {
+		s.broken = true
+	}
+	return err
+}
+
+// lock takes advisory locks until the end of the transaction.
+func (s *session) lock(ctx context.Context, subject string, keys ...int64) error {
+	for _, key := range keys {
+		if err := s.call(ctx, OpLock, subject, "SELECT pg_advisory_xact_lock($1)", key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lockKey returns the key of the advisory lock for a name. Each database has its own advisory locks.
+func lockKey(k Kind, name string) int64 {
+	h := sha256.Sum256([]byte("terdut " + string(k) + " " + name))
+	return int64(binary.BigEndian.Uint64(h[:8]))
+}
+
+// ident quotes an identifier.
+func ident(name string) string { return pgx.Identifier{name}.Sanitize() }
+
+// literal quotes a string constant. One with a backslash gets the escape form, which does not
+// depend on standard_conforming_strings.
+func literal(s string) string {
+	q := "'" + strings.ReplaceAll(s, "'", "''") + "'"
+	if strings.Contains(q, `\`) {
+		return " E" + strings.ReplaceAll(q, `\`, `\\`)
+	}
+	return q
 }

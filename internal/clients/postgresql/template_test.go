@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"errors"
 	"sync"
 	"testing"
 )
@@ -12,14 +13,14 @@ func TestTemplates(t *testing.T) {
 		ctx := testContext(t)
 		i := open(t, cfg)
 		source := reservation("copied " + manager)
-		must(t, "ensure", ensure(ctx, i, source, hostile))
+		must(t, "ensure", ensure(ctx, i, source, testPassword))
 
 		c := reservation("copy " + manager)
 		_, err := i.Reserve(ctx, c)
 		must(t, "reserve", err)
-		_, err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: hostile})
+		err = i.EnsureRole(ctx, c, RoleSpec{ConnectionLimit: -1, Password: testPassword})
 		must(t, "role", err)
-		if _, err := i.EnsureDatabase(ctx, c, DatabaseSpec{Template: source.Database, ConnectionLimit: -1}); !IsUnsupported(err) {
+		if err := i.EnsureDatabase(ctx, c, DatabaseSpec{Template: source.Database, ConnectionLimit: -1}); !errors.Is(err, ErrUnsupported) {
 			t.Errorf("want an error for a database that is not a template, got %v", err)
 		}
 		if n := query[int](t, pg, "postgres", "SELECT count(*) FROM pg_database WHERE datname = $1", c.Database); n != 0 {
@@ -30,13 +31,13 @@ func TestTemplates(t *testing.T) {
 		pg.super(t, "postgres", "ALTER DATABASE "+ident(source.Database)+" IS_TEMPLATE true")
 		must(t, "remove", remove(ctx, i, source))
 		if n := pg.count(t, registryOf(cfg), source.Database); n != 0 {
-			t.Errorf("%d objects and records remain", n)
+			t.Errorf("%d objects and registry rows remain", n)
 		}
 	})
 }
 
 // TestConcurrentRoleReservations verifies that one of two concurrent reservations for the same role succeeds, and
-// that the record has its owner.
+// that the registry row has its owner.
 func TestConcurrentRoleReservations(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
@@ -49,7 +50,7 @@ func TestConcurrentRoleReservations(t *testing.T) {
 		var wg sync.WaitGroup
 		var errs [2]error
 		for n := range reservations {
-			wg.Go(func() { errs[n] = ensure(ctx, i, reservations[n], hostile) })
+			wg.Go(func() { errs[n] = ensure(ctx, i, reservations[n], testPassword) })
 		}
 		wg.Wait()
 		if (errs[0] == nil) == (errs[1] == nil) {
@@ -59,11 +60,12 @@ func TestConcurrentRoleReservations(t *testing.T) {
 		if errs[0] != nil {
 			winner, loser = 1, 0
 		}
-		if !IsConflict(errs[loser]) {
+		if !errors.Is(errs[loser], ErrConflict) {
 			t.Errorf("want the loser to be in conflict, got %v", errs[loser])
 		}
-		if got := query[string](t, pg, registryOf(cfg), "SELECT owner_uid FROM "+registryTable+" WHERE kind = 'role' AND name = 'role of two'"); got != reservations[winner].Owner.UID {
-			t.Error("the record of the role is not the winner's")
+		if got := query[string](t, pg, registryOf(cfg),
+			"SELECT owner_uid FROM "+registryTable+" WHERE kind = 'role' AND name = 'role of two'"); got != reservations[winner].Owner.UID {
+			t.Error("the registry row of the role is not the winner's")
 		}
 		must(t, "remove", remove(ctx, i, reservations[winner]))
 	})

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"errors"
 	"math/big"
 	"os"
 	"path/filepath"
@@ -27,15 +28,15 @@ func TestTLS(t *testing.T) {
 			tls  bool
 		}{
 			"default":                          {mod: func(c *Config) {}, tls: true},
-			"default with another CA":          {mod: func(c *Config) { c.CABundle = nil }, want: IsUntrusted},
-			"default with another host name":   {mod: func(c *Config) { c.Host = "db.example.com" }, want: IsUntrusted},
+			"default with another CA":          {mod: func(c *Config) { c.CABundle = nil }, want: inClass(ErrUntrusted)},
+			"default with another host name":   {mod: func(c *Config) { c.Host = "db.example.com" }, want: inClass(ErrUntrusted)},
 			"default with an address":          {mod: func(c *Config) { c.Host, c.HostAddr = "127.0.0.1", "" }, tls: true},
 			"verify-ca with another host name": {mod: func(c *Config) { c.Host, c.SSLMode = "db.example.com", SSLVerifyCA }, tls: true},
 			"verify-ca with another CA": {mod: func(c *Config) { c.CABundle, c.SSLMode = nil, SSLVerifyCA },
-				want: IsUntrusted},
+				want: inClass(ErrUntrusted)},
 			"require without verification": {mod: func(c *Config) { c.Host, c.CABundle, c.SSLMode = "db.example.com", nil, SSLRequire }, tls: true},
 			"disable":                      {mod: func(c *Config) { c.SSLMode = SSLDisable }},
-			"require with another CA":      {mod: func(c *Config) { c.SSLMode = SSLRequire; c.CABundle = authority.pem }, want: IsUntrusted},
+			"require with another CA":      {mod: func(c *Config) { c.SSLMode = SSLRequire; c.CABundle = authority.pem }, want: inClass(ErrUntrusted)},
 		}
 		for name, tc := range cases {
 			t.Run(name, func(t *testing.T) {
@@ -78,8 +79,8 @@ func TestNoTLSOffered(t *testing.T) {
 		for _, mode := range []string{"", SSLRequire, SSLVerifyCA, SSLVerifyFull} {
 			i := open(t, pg.managers[admins], func(c *Config) { c.SSLMode = mode })
 			_, err := i.Probe(ctx)
-			for _, err := range []error{err, i.CheckLogin(ctx, "terdut_admin", hostile, "postgres")} {
-				if !IsUntrusted(err) || !strings.Contains(err.Error(), "does not offer TLS") {
+			for _, err := range []error{err, i.checkLogin(ctx, "terdut_admin", testPassword, "postgres")} {
+				if !errors.Is(err, ErrUntrusted) || !strings.Contains(err.Error(), "does not offer TLS") {
 					t.Errorf("mode %q: %v", mode, err)
 				}
 			}
@@ -99,7 +100,7 @@ func TestRotatedCA(t *testing.T) {
 		cfg := pg.managers[admins]
 		i := open(t, cfg)
 		c := reservation("rotated ca")
-		must(t, "ensure", ensure(ctx, i, c, hostile))
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
 
 		pg.Stop()
 		must(t, "remove certificates", os.RemoveAll(filepath.Join(pg.Options.Dir, "tls")))
@@ -110,16 +111,16 @@ func TestRotatedCA(t *testing.T) {
 		t.Cleanup(s.Stop)
 
 		_, observe := i.Observe(ctx, c.Names)
-		_, role := i.EnsureRole(ctx, c, anyRole)
-		for _, err := range []error{observe, role, i.CheckLogin(ctx, c.Role, hostile, c.Database)} {
-			if !IsUntrusted(err) || !strings.Contains(err.Error(), "certificate") {
+		role := i.EnsureRole(ctx, c, anyRole)
+		for _, err := range []error{observe, role, i.checkLogin(ctx, c.Role, testPassword, c.Database)} {
+			if !errors.Is(err, ErrUntrusted) || !strings.Contains(err.Error(), "certificate") {
 				t.Errorf("want an untrusted server, got %v", err)
 			}
 		}
 		both := open(t, cfg, func(c *Config) { c.CABundle = append(append([]byte{}, c.CABundle...), s.CABundle...) })
-		must(t, "both", ensure(ctx, both, c, hostile))
+		must(t, "both", ensure(ctx, both, c, testPassword))
 		next := open(t, cfg, func(c *Config) { c.CABundle = s.CABundle })
-		must(t, "the new one", ensure(ctx, next, c, hostile))
+		must(t, "the new one", ensure(ctx, next, c, testPassword))
 		must(t, "remove", remove(ctx, next, c))
 	})
 }
@@ -145,8 +146,8 @@ func TestClientCertificate(t *testing.T) {
 				must(t, "restart", pg.Restart(ctx))
 				i := open(t, cfg, certified)
 				c := reservation("certificate " + name)
-				must(t, "ensure", ensure(ctx, i, c, hostile))
-				session, err := i.acquire(ctx, login, c.Role, hostile, c.Database)
+				must(t, "ensure", ensure(ctx, i, c, testPassword))
+				session, err := i.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database)
 				must(t, "tenant session", err)
 				const shown = "SELECT count(s.client_dn) FROM pg_stat_ssl s JOIN pg_stat_activity USING (pid) WHERE usename = $1"
 				if tenants, managers := query[int](t, pg, "postgres", shown, c.Role), query[int](t, pg, "postgres", shown, cfg.Username); tenants != 0 || managers == 0 {
@@ -154,12 +155,12 @@ func TestClientCertificate(t *testing.T) {
 				}
 				i.release(session)
 				must(t, "remove", remove(ctx, i, c))
-				if _, err := open(t, cfg).Probe(ctx); !IsLoginRejected(err) {
+				if _, err := open(t, cfg).Probe(ctx); !errors.Is(err, ErrLoginRejected) {
 					t.Errorf("without a certificate: %v", err)
 				}
 				wrong, wrongKey := a.issue(t, "another")
 				_, err = open(t, cfg, func(c *Config) { c.ClientCert, c.ClientKey = wrong, wrongKey }).Probe(ctx)
-				if !IsLoginRejected(err) {
+				if !errors.Is(err, ErrLoginRejected) {
 					t.Errorf("with the certificate of another role: %v", err)
 				}
 			})

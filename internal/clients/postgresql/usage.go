@@ -9,7 +9,7 @@ import (
 // A DatabaseUsage has the connections to a database.
 type DatabaseUsage struct {
 	Database string
-	// Holder is that of the recorded owner.
+	// Holder is that of the registered owner.
 	Holder string
 	// Connections are those that ConnectionLimit applies to.
 	Connections int
@@ -33,26 +33,16 @@ const usageSQL = `WITH sessions AS MATERIALIZED (
 	WHERE o.kind = 'database' AND o.control_plane = $1 AND o.state = 'created' ORDER BY o.name`
 
 // Usage returns the connections to all databases of a control plane, sorted by name. It uses one
-// statement, and does not connect to these databases. Without a registry there are none.
+// statement, and does not connect to these databases.
 func (i *Instance) Usage(ctx context.Context, controlPlane string) ([]DatabaseUsage, error) {
-	var out []DatabaseUsage
-	err := i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) (err error) {
-		out, err = rows(ctx, s, OpRead, "connections", usageSQL, []any{controlPlane}, pgx.RowToStructByPos[DatabaseUsage])
-		return err
-	})
-	if hasCode(err, "3D000", "42P01", "3F000") {
-		return nil, nil
-	}
-	return out, err
+	return queryRegistry(ctx, i, pgx.RowToStructByPos[DatabaseUsage], usageSQL, controlPlane)
 }
 
 // Size returns the size of a database in bytes, or 0 if it does not exist. The server reads the size of
 // each file of the database.
-func (i *Instance) Size(ctx context.Context, database string) (int64, error) {
-	var size int64
-	err := i.with(ctx, management, i.cfg.RegistryDatabase, func(s *session) error {
-		_, err := s.row(ctx, OpRead, database, "SELECT pg_database_size(oid) FROM pg_database WHERE datname = $1", []any{database}, &size)
-		return err
+func (i *Instance) Size(ctx context.Context, database string) (size int64, err error) {
+	err = i.inRegistry(ctx, func(s *session) error {
+		return s.scan(ctx, database, "SELECT pg_database_size(oid) FROM pg_database WHERE datname = $1", []any{database}, &size)
 	})
 	return size, err
 }

@@ -15,9 +15,9 @@ func TestUsage(t *testing.T) {
 		c, other := reservation("usage"), reservation("usage elsewhere")
 		c.Owner.ControlPlane, c.Owner.Holder = "usage", "holder"
 		for _, c := range []Reservation{c, other} {
-			must(t, "ensure", ensure(ctx, i, c, hostile))
+			must(t, "ensure", ensure(ctx, i, c, testPassword))
 		}
-		client, err := i.acquire(ctx, login, c.Role, hostile, c.Database)
+		client, err := i.acquire(ctx, login, Credential{c.Role, testPassword}, c.Database)
 		must(t, "acquire", err)
 		before := i.Stats()
 
@@ -40,7 +40,7 @@ func TestUsage(t *testing.T) {
 		}
 		// The limit of a second login counts, too.
 		pg.super(t, "postgres", `ALTER ROLE "usage login" PASSWORD 'second'`)
-		second, err := i.acquire(ctx, login, "usage login", "second", c.Database)
+		second, err := i.acquire(ctx, login, Credential{"usage login", "second"}, c.Database)
 		must(t, "acquire second login", err)
 		if got, err := i.Usage(ctx, c.Owner.ControlPlane); err != nil || len(got) != 1 || got[0].Connections != got[0].ConnectionLimit {
 			t.Errorf("with all connections in use: got %+v, %v", got, err)

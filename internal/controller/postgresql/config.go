@@ -4,6 +4,7 @@ package postgresql
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -80,7 +81,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	if err != nil {
 		return unhealthy(pc, err)
 	}
-	reason, message := verdict(r)
+	reason, message := healthOf(r)
 	h, err := i.Beat(ctx, c.Heartbeat)
 	if err == nil && !h.Next.IsZero() {
 		status.Heartbeat = &v1alpha1.Heartbeat{Last: metav1.NewMicroTime(h.Last), Next: metav1.NewMicroTime(h.Next)}
@@ -89,7 +90,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 		reason, message = ReasonOf(err), err.Error()
 	}
 	existing := p.existing
-	if p.someNamespaces || postgresql.IsRestoredCopy(err) {
+	if p.someNamespaces || errors.Is(err, postgresql.ErrRestoredCopy) {
 		existing = nil // Databases can have objects that the provider does not see.
 	}
 	retained, err := i.CountRetained(ctx, p.controlPlane, existing)
@@ -97,7 +98,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 		retained = status.Server.RetainedDatabases // Beat reports problems with the registry.
 	}
 	status.Server = v1alpha1.ServerObservation{
-		ServerVersion:     VersionString(r.Version),
+		ServerVersion:     r.VersionString(),
 		ServerIdentity:    r.Identity,
 		TLS:               r.TLSVersion,
 		MissingPrivileges: r.Missing,
@@ -156,11 +157,9 @@ func unhealthy(pc resource.ProviderConfig, err error) bool {
 	return setup.SetProbeResult(pc, ReasonOf(err), err.Error())
 }
 
-// verdict returns ReasonProbed if the provider can use the server, or else the next step.
-func verdict(r *postgresql.ProbeResult) (xpv2.ConditionReason, string) {
+// healthOf returns ReasonProbed if the provider can use the server, or else the next step.
+func healthOf(r *postgresql.ProbeResult) (xpv2.ConditionReason, string) {
 	switch {
-	case r.Version < postgresql.MinimumVersion:
-		return v1alpha1.ReasonFailed, "the provider needs PostgreSQL 15 or later: upgrade the server"
 	case len(r.Missing) > 0:
 		return v1alpha1.ReasonInsufficientPrivilege, "grant the management role: " + strings.Join(r.Missing, ", ")
 	case r.ReadOnly:
@@ -176,34 +175,31 @@ func statusOf(pc resource.ProviderConfig) *v1alpha1.ProviderConfigStatus {
 	return &pc.(*v1alpha1.ProviderConfig).Status //nolint:forcetypeassert // There are just two kinds.
 }
 
+// reasons has the condition reason of each class of errors. The first match applies.
+var reasons = []struct {
+	class  error
+	reason xpv2.ConditionReason
+}{
+	{postgresql.ErrConflict, v1alpha1.ReasonConflict},
+	{postgresql.ErrDataLost, v1alpha1.ReasonDataLost},
+	{postgresql.ErrIdentityChanged, v1alpha1.ReasonIdentityChanged},
+	{postgresql.ErrRestoredCopy, v1alpha1.ReasonRestoredCopy},
+	{postgresql.ErrInUse, v1alpha1.ReasonInUse},
+	{postgresql.ErrReadOnly, v1alpha1.ReasonReadOnly},
+	{postgresql.ErrTooManyConnections, v1alpha1.ReasonTooManyConnections},
+	{postgresql.ErrInsufficientPrivilege, v1alpha1.ReasonInsufficientPrivilege},
+	{postgresql.ErrQuotaExceeded, v1alpha1.ReasonLimitExceeded},
+	{postgresql.ErrLoginRejected, v1alpha1.ReasonLoginRejected},
+	{postgresql.ErrUnreachable, v1alpha1.ReasonInstanceUnreachable},
+	{postgresql.ErrUntrusted, v1alpha1.ReasonInstanceUnreachable},
+}
+
 // ReasonOf returns the condition reason for an error of the client.
 func ReasonOf(err error) xpv2.ConditionReason {
-	switch {
-	case postgresql.IsConflict(err):
-		return v1alpha1.ReasonConflict
-	case postgresql.IsDataLost(err):
-		return v1alpha1.ReasonDataLost
-	case postgresql.IsIdentityChanged(err):
-		return v1alpha1.ReasonIdentityChanged
-	case postgresql.IsRestoredCopy(err):
-		return v1alpha1.ReasonRestoredCopy
-	case postgresql.IsInUse(err):
-		return v1alpha1.ReasonInUse
-	case postgresql.IsReadOnly(err):
-		return v1alpha1.ReasonReadOnly
-	case postgresql.IsTooManyConnections(err):
-		return v1alpha1.ReasonTooManyConnections
-	case postgresql.IsInsufficientPrivilege(err):
-		return v1alpha1.ReasonInsufficientPrivilege
-	case postgresql.IsQuotaExceeded(err):
-		return v1alpha1.ReasonLimitExceeded
-	case postgresql.IsLoginRejected(err):
-		return v1alpha1.ReasonLoginRejected
-	case postgresql.IsUnreachable(err), postgresql.IsUntrusted(err):
-		return v1alpha1.ReasonInstanceUnreachable
+	for _, r := range reasons {
+		if errors.Is(err, r.class) {
+			return r.reason
+		}
 	}
 	return connect.ReasonOf(err, v1alpha1.ReasonFailed)
 }
-
-// VersionString converts a server_version_num: 150018 is 15.18.
-func VersionString(n int) string { return fmt.Sprintf("%d.%d", n/10000, n%10000) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"github.com/google/go-cmp/cmp"
+	"github.com/jackc/pgerrcode"
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 	corev1 "k8s.io/api/core/v1"
@@ -33,18 +34,20 @@ func TestReasonOf(t *testing.T) {
 		want xpv2.ConditionReason
 	}{
 		"conflict":                  {&postgresql.ConflictError{}, v1alpha1.ReasonConflict},
-		"data lost":                 {&postgresql.DataLostError{}, v1alpha1.ReasonDataLost},
-		"identity changed":          {&postgresql.IdentityChangedError{}, v1alpha1.ReasonIdentityChanged},
+		"data lost":                 {postgresql.DataLostError("x"), v1alpha1.ReasonDataLost},
+		"identity changed":          {postgresql.IdentityChangedError(postgresql.KindRole, "x"), v1alpha1.ReasonIdentityChanged},
 		"restored copy":             {&postgresql.RestoredCopyError{}, v1alpha1.ReasonRestoredCopy},
-		"in use":                    {&postgresql.InUseError{}, v1alpha1.ReasonInUse},
-		"read-only":                 {code("25006"), v1alpha1.ReasonReadOnly},
-		"no free connection":        {code("53300"), v1alpha1.ReasonTooManyConnections},
-		"missing privilege":         {code("42501"), v1alpha1.ReasonInsufficientPrivilege},
-		"wrong password":            {code("28P01"), v1alpha1.ReasonLoginRejected},
-		"server is stopping":        {code("57P01"), v1alpha1.ReasonInstanceUnreachable},
+		"in use":                    {postgresql.InUseError("orders", 2), v1alpha1.ReasonInUse},
+		"read-only":                 {code(pgerrcode.ReadOnlySQLTransaction), v1alpha1.ReasonReadOnly},
+		"no free connection":        {code(pgerrcode.TooManyConnections), v1alpha1.ReasonTooManyConnections},
+		"missing privilege":         {code(pgerrcode.InsufficientPrivilege), v1alpha1.ReasonInsufficientPrivilege},
+		"wrong password":            {code(pgerrcode.InvalidPassword), v1alpha1.ReasonLoginRejected},
+		"server is stopping":        {code(pgerrcode.AdminShutdown), v1alpha1.ReasonInstanceUnreachable},
 		"error with its own reason": {connect.WithReason(errors.New("boom"), connect.ReasonConfigNotReady), connect.ReasonConfigNotReady},
-		"the SQLSTATE is more precise than the reason": {connect.WithReason(code("42501"), v1alpha1.ReasonExtensionFailed), v1alpha1.ReasonInsufficientPrivilege},
-		"another SQLSTATE": {code("22012"), v1alpha1.ReasonFailed},
+		"the SQLSTATE is more precise than the reason": {
+			connect.WithReason(code(pgerrcode.InsufficientPrivilege), v1alpha1.ReasonExtensionFailed), v1alpha1.ReasonInsufficientPrivilege,
+		},
+		"another SQLSTATE": {code(pgerrcode.DivisionByZero), v1alpha1.ReasonFailed},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -55,26 +58,25 @@ func TestReasonOf(t *testing.T) {
 	}
 }
 
-func TestVerdict(t *testing.T) {
+func TestHealthOf(t *testing.T) {
 	facts := postgresql.ServerFacts{Version: postgresql.MinimumVersion}
 	cases := map[string]struct {
 		result postgresql.ProbeResult
 		want   xpv2.ConditionReason
 	}{
 		"healthy":           {postgresql.ProbeResult{ServerFacts: facts}, v1alpha1.ReasonProbed},
-		"old version":       {postgresql.ProbeResult{ServerFacts: postgresql.ServerFacts{Version: 140012}}, v1alpha1.ReasonFailed},
 		"missing privilege": {postgresql.ProbeResult{ServerFacts: facts, Missing: []string{"CREATEDB"}}, v1alpha1.ReasonInsufficientPrivilege},
 		"standby":           {postgresql.ProbeResult{ServerFacts: postgresql.ServerFacts{Version: 170000, ReadOnly: true}}, v1alpha1.ReasonReadOnly},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, message := verdict(&tc.result)
+			got, message := healthOf(&tc.result)
 			if got != tc.want || (message == "") != (got == v1alpha1.ReasonProbed) {
-				t.Errorf("verdict(...): want %s, got %s with message %q", tc.want, got, message)
+				t.Errorf("healthOf(...): want %s, got %s with message %q", tc.want, got, message)
 			}
 		})
 	}
-	if got := VersionString(150018); got != "15.18" {
+	if got := (postgresql.ServerFacts{Version: 150018}).VersionString(); got != "15.18" {
 		t.Errorf("want 15.18, got %s", got)
 	}
 }

@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	deleted = postgresql.Decision{Verdict: postgresql.RetainedByOther, Recorded: postgresql.Owner{Namespace: "shop", Name: "NAME", UID: "0f7d7a3e"}}
+	deleted = postgresql.Decision{Ownership: postgresql.RetainedByOther, RegisteredOwner: postgresql.Owner{Namespace: "shop", Name: "NAME", UID: "0f7d7a3e"}}
 )
 
 // problems are the most likely ones of a Tenant, with the errors of the real clients. Want has the
@@ -33,11 +33,11 @@ var problems = []struct {
 	reason, message, want string
 }{
 	{
-		name: "lost database", part: "database", condition: "DatabaseReady", err: &postgresql.DataLostError{Database: "shop_orders"},
+		name: "lost database", part: "database", condition: "DatabaseReady", err: postgresql.DataLostError("shop_orders"),
 		want: "PGDatabase DataLost Failing: follow the runbook",
 	},
 	{
-		name: "replaced database", part: "database", condition: "DatabaseReady", err: &postgresql.IdentityChangedError{Kind: "database", Name: "shop_orders"},
+		name: "replaced database", part: "database", condition: "DatabaseReady", err: postgresql.IdentityChangedError("database", "shop_orders"),
 		want: "PGDatabase IdentityChanged Unknown: accept it",
 	},
 	{

@@ -92,8 +92,8 @@ func TestRetained(t *testing.T) {
 			tags[openbao.TagRetained] = "true"
 		}
 		_, reserveErr := i.Reserve(ctx, c)
-		_, roleErr := i.EnsureRole(ctx, c, postgresql.RoleSpec{ConnectionLimit: -1, Password: "only-for-this-test"})
-		_, databaseErr := i.EnsureDatabase(ctx, c, postgresql.DatabaseSpec{ConnectionLimit: -1, Encoding: "UTF8"})
+		roleErr := i.EnsureRole(ctx, c, postgresql.RoleSpec{ConnectionLimit: -1, Password: "only-for-this-test"})
+		databaseErr := i.EnsureDatabase(ctx, c, postgresql.DatabaseSpec{ConnectionLimit: -1, Encoding: "UTF8"})
 		metadataErr := records.WriteMetadata(ctx, "kv", "tenants/shop/"+name, openbao.MetadataWrite{CustomMetadata: tags})
 		_, dataErr := records.WriteData(ctx, "kv", "tenants/shop/"+name, map[string]json.RawMessage{"password": openbao.Text("secret-value")}, 0)
 		for _, err := range []error{reserveErr, roleErr, databaseErr, metadataErr, dataErr} {
@@ -105,7 +105,7 @@ func TestRetained(t *testing.T) {
 			// Its password was rotated, so it has another role.
 			c.Second = "shop_orders_2"
 			_, reserveErr := i.Reserve(ctx, c.SecondLogin())
-			_, roleErr := i.EnsureRole(ctx, c.SecondLogin(), postgresql.RoleSpec{ConnectionLimit: -1, Password: "only-for-this-test", ActsAs: c.Role})
+			roleErr := i.EnsureRole(ctx, c.SecondLogin(), postgresql.RoleSpec{ConnectionLimit: -1, Password: "only-for-this-test", ActsAs: c.Role})
 			// An additional login has another holder, and privileges in the database.
 			reader := c
 			reader.Role, reader.Second, reader.Owner.Holder = "shop_orders_reader", "", "holder-reader"

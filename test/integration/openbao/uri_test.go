@@ -19,8 +19,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 )
 
-// hostile has all characters that can break connection strings.
-const hostile = `a@b/c:d?e#f%41+g "h'i\j k`
+// specialCharacters has all characters that can break connection strings.
+const specialCharacters = `a@b/c:d?e#f%41+g "h'i\j k`
 
 // composed returns the data of the BaoSecret in the golden file of a Tenant.
 func composed(t *testing.T) []v1alpha1.DataItem {
@@ -63,12 +63,12 @@ func TestURI(t *testing.T) {
 	p, items := newProvider(t), composed(t)
 
 	names := []string{"plain", "my-app", "UPPER", `a"b`, `a'b`, "$1", `a\b`, "a%b", "a%41b", "a+b", "a/b?x=1", "a#b", "a&b=c", "a:b@c", "[a]", " a b ", "é漢字",
-		hostile}
+		specialCharacters}
 	for n, name := range names {
 		t.Run(name, func(t *testing.T) {
 			s := kvSecret(t, fmt.Sprintf("h13/uri/%d", n), func(s *v1alpha1.BaoSecret) {
 				s.Spec.ForProvider.Data = fill(items, map[string]string{
-					"host": pg.Host, "port": strconv.Itoa(pg.Port), "dbname": name + " db", "username": name + " user", "password": hostile + name, "sslmode": "verify-full",
+					"host": pg.Host, "port": strconv.Itoa(pg.Port), "dbname": name + " db", "username": name + " user", "password": specialCharacters + name, "sslmode": "verify-full",
 				})
 			})
 			p.apply(t, s)
@@ -87,7 +87,7 @@ func TestURI(t *testing.T) {
 				t.Fatal("pgx cannot parse the URI") // The error would contain it.
 			}
 			if cfg.Host != data["host"] || strconv.Itoa(int(cfg.Port)) != data["port"] || cfg.Database != name+" db" || cfg.User != name+" user" ||
-				cfg.Password != hostile+name {
+				cfg.Password != specialCharacters+name {
 				t.Error("the URI does not match the single keys")
 			}
 			c, err := pgx.ConnectConfig(t.Context(), cfg)
@@ -122,10 +122,10 @@ func createDatabase(t *testing.T, i *postgresql.Instance, name string) {
 	if _, err := i.Reserve(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := i.EnsureRole(t.Context(), c, postgresql.RoleSpec{ConnectionLimit: -1, Password: hostile + name}); err != nil {
+	if err := i.EnsureRole(t.Context(), c, postgresql.RoleSpec{ConnectionLimit: -1, Password: specialCharacters + name}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := i.EnsureDatabase(t.Context(), c, postgresql.DatabaseSpec{ConnectionLimit: -1}); err != nil {
+	if err := i.EnsureDatabase(t.Context(), c, postgresql.DatabaseSpec{ConnectionLimit: -1}); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -78,7 +78,8 @@ func newCluster(t *testing.T) *cluster {
 	t.Helper()
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: types.UID(t.Name())}}
 	pc.Spec.Host, pc.Spec.Port, pc.Spec.SSLMode = server.Host, int32(server.Port), v1alpha1.SSLDisable
-	pc.Spec.Credentials.SecretRef = commonv1alpha1.SecretReference{Namespace: "system", LocalSecretReference: commonv1alpha1.LocalSecretReference{Name: "management"}}
+	pc.Spec.Credentials.SecretRef = commonv1alpha1.SecretReference{Namespace: "system",
+		LocalSecretReference: commonv1alpha1.LocalSecretReference{Name: "management"}}
 	pc.Spec.Credentials.CredentialKeys = v1alpha1.CredentialKeys{UsernameKey: "username", PasswordKey: "password"}
 	return clusterOf(t, pc.UID, pc, login("system", "management", "terdut_admin", managementPassword))
 }
@@ -92,7 +93,8 @@ func clusterOf(t *testing.T, config types.UID, objects ...client.Object) *cluste
 			t.Fatal(err)
 		}
 	}
-	c := &cluster{config: config, kube: fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(&v1alpha1.PGDatabase{}, &v1alpha1.PGLogin{}).WithObjects(objects...).Build()}
+	c := &cluster{config: config, kube: fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(&v1alpha1.PGDatabase{},
+		&v1alpha1.PGLogin{}).WithObjects(objects...).Build()}
 	c.start()
 	t.Cleanup(func() { c.postgres.Forget(c.config) })
 	return c

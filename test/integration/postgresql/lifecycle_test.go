@@ -181,7 +181,8 @@ func TestDisappeared(t *testing.T) {
 	expect("databases with objects", 0)
 
 	setPort := func(port int) {
-		change(t, c, &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Port = int32(port) })
+		change(t, c, &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}},
+			func(pc *v1alpha1.ClusterProviderConfig) { pc.Spec.Port = int32(port) })
 	}
 	setPort(1) // No server uses this port.
 	c.delete(t, offline)
@@ -251,7 +252,7 @@ func TestAdoptRetained(t *testing.T) {
 	c.expect(t, other, v1alpha1.ReasonConflict)
 }
 
-// TestDelete verifies that a database is deleted with its role and its records, but not while it is in use.
+// TestDelete verifies that a database is deleted with its role and its registry rows, but not while it is in use.
 func TestDelete(t *testing.T) {
 	c := newCluster(t)
 	db := c.create(t, "deleted", "deleted-1")
@@ -272,7 +273,7 @@ func TestDelete(t *testing.T) {
 		t.Fatal("the object was not deleted")
 	}
 	if n := leftovers(t, "deleted"); n != 0 {
-		t.Errorf("%d objects and records are left on the server", n)
+		t.Errorf("%d objects and registry rows are left on the server", n)
 	}
 }
 
@@ -319,7 +320,7 @@ func TestInterrupted(t *testing.T) {
 					t.Fatalf("the object was not deleted after write %d of its deletion failed", write)
 				}
 				if n := leftovers(t, name); n != 0 {
-					t.Errorf("%d objects and records are left on the server after write %d of the deletion failed", n, write)
+					t.Errorf("%d objects and registry rows are left on the server after write %d of the deletion failed", n, write)
 				}
 			}
 			if deleting {

@@ -46,7 +46,7 @@ func TestLimits(t *testing.T) {
 			t.Errorf("the message %q does not contain %q", m, message)
 		}
 		if n := leftovers(t, "limits-new"); n != 0 {
-			t.Fatalf("%d objects and records of a refused database are on the server", n)
+			t.Fatalf("%d objects and registry rows of a refused database are on the server", n)
 		}
 	}
 	refused(v1alpha1.ReasonLimitExceeded, "connectionLimit -1 exceeds the highest value")

@@ -82,7 +82,7 @@ func TestLogin(t *testing.T) {
 		t.Fatal("the object was not deleted")
 	}
 	if n := leftovers(t, "login-reader"); n != 0 || !hasData(t, "login-db") {
-		t.Errorf("%d roles and records are left, data: %t", n, hasData(t, "login-db"))
+		t.Errorf("%d roles and registry rows are left, data: %t", n, hasData(t, "login-db"))
 	}
 }
 
@@ -175,7 +175,7 @@ func TestLoginDeletion(t *testing.T) {
 				t.Errorf("want %v roles with and without LOGIN, got %v", tc.roles, got)
 			}
 			if n := leftovers(t, role); n != 2*tc.roles[0] {
-				t.Errorf("%d roles and records still have the name of the login", n)
+				t.Errorf("%d roles and registry rows still have the name of the login", n)
 			}
 		})
 	}
@@ -225,7 +225,7 @@ func TestLoginInterrupted(t *testing.T) {
 				t.Fatalf("the object was not deleted after write %d of its deletion failed", write)
 			}
 			if n := leftovers(t, l.Name); n != 0 {
-				t.Errorf("%d roles and records are left after write %d of the deletion failed", n, write)
+				t.Errorf("%d roles and registry rows are left after write %d of the deletion failed", n, write)
 			}
 		}
 	}

@@ -130,7 +130,7 @@ func logsIn(t *testing.T, name, password string) bool {
 	return true
 }
 
-// leftovers counts the databases, roles and registry records of a name.
+// leftovers counts the databases, roles and registry rows of a name.
 func leftovers(t *testing.T, name string) int {
 	t.Helper()
 	return query[int](t, "terdut", `SELECT (SELECT count(*) FROM pg_database WHERE datname = $1) + (SELECT count(*) FROM pg_roles WHERE rolname = $1)

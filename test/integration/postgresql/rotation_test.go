@@ -141,7 +141,7 @@ func TestRotation(t *testing.T) {
 		t.Fatal("the object was not deleted")
 	}
 	if n := leftovers(t, "rotated") + leftovers(t, "rotated_2"); n != 0 {
-		t.Errorf("%d objects and records are left on the server", n)
+		t.Errorf("%d objects and registry rows are left on the server", n)
 	}
 }
 
@@ -253,7 +253,8 @@ func TestRotationInterrupted(t *testing.T) {
 			t.Fatalf("killed at write %d: want only the new credential to work after the delivery", write)
 		}
 	}
-	if got := query[string](t, "postgres", fmt.Sprintf("SELECT string_agg(rolname, ' ' ORDER BY rolname) FROM pg_roles WHERE rolname LIKE '%s%%'", r.db.Name)); got != "interrupted interrupted_2" {
+	if got := query[string](t, "postgres", fmt.Sprintf("SELECT string_agg(rolname, ' ' ORDER BY rolname) FROM pg_roles WHERE rolname LIKE '%s%%'",
+		r.db.Name)); got != "interrupted interrupted_2" {
 		t.Errorf("got roles %s", got)
 	}
 }

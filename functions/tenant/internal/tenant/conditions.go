@@ -53,6 +53,11 @@ func (t *tenant) databaseCondition() composite.Condition {
 	case postgresqlv1alpha1.ReasonCredentialNotReady, postgresqlv1alpha1.ReasonPending, xpv2.ReasonCreating:
 		// The condition of the credential has the cause.
 		return composite.Waiting(ct, messageNoDatabase)
+	case postgresqlv1alpha1.ReasonConflict:
+		if t.database.Status.AtProvider.Registry.Retained {
+			// There is no BaoSecret yet that could report its own conflict.
+			c.Message += ". The password of a deleted Tenant needs an entry for OpenBao, too: kubectl terdut adopt adds both"
+		}
 	}
 	return c
 }

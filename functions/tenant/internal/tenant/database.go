@@ -16,6 +16,7 @@ type databaseParameters struct {
 	Database             string                         `json:"database"`
 	Owner                postgresqlv1alpha1.Owner       `json:"owner"`
 	Extensions           []postgresqlv1alpha1.Extension `json:"extensions,omitempty"`
+	RestrictNames        bool                           `json:"restrictNames"`
 	DeletionPolicy       commonv1alpha1.DeletionPolicy  `json:"deletionPolicy"`
 	TerminateConnections bool                           `json:"terminateConnections"`
 	LoginCheck           *postgresqlv1alpha1.LoginCheck `json:"loginCheck"`
@@ -46,6 +47,7 @@ func (t *tenant) composeDatabase() {
 			SecondLogin:     &postgresqlv1alpha1.SecondLogin{Name: t.secondLogin(), UsernameKey: keyUsername, Overlap: &metav1.Duration{Duration: t.overlap()}},
 		},
 		Extensions:           t.spec.Extensions,
+		RestrictNames:        true, // Users of a Tenant choose the names.
 		DeletionPolicy:       t.spec.DeletionPolicy,
 		TerminateConnections: true,
 		LoginCheck:           t.credential.loginCheck(),

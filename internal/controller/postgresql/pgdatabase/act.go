@@ -3,169 +3,156 @@ package pgdatabase
 import (
 	"context"
 	"errors"
-	"time"
+	"slices"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
-	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+func (e *external) Create(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{ConnectionDetails: e.connectionDetails(mg)}, e.act(ctx, mg, e.facts)
+}
+
+func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalUpdate, error) {
+	err := e.act(ctx, mg, e.facts)
+	if err == nil {
+		err = role.ObserveAgain(ctx, mg, e.Observe)
+	}
+	return managed.ExternalUpdate{ConnectionDetails: e.connectionDetails(mg)}, err
+}
+
 // act creates or updates the database in a fixed order. Each step checks the owner, changes only
 // what differs, and can be repeated after an interruption.
-func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
-	e.cache.forget(mg.GetUID())
-	e.extensionError = nil
-	server, err := e.instance.Reserve(ctx, f.reservation)
-	if err != nil {
+func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
+	e.Forget(mg)
+	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
 		return e.failStep(mg, v1alpha1.TypePreflightPassed, err)
 	}
-	if err := e.applyRole(ctx, mg, f, f.reservation, server.Role); err != nil {
+	if err := e.applyRole(ctx, mg, f, f.Reservation.Role); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
-	if _, err := e.instance.EnsureDatabase(ctx, f.reservation, databaseSpec(mg)); err != nil {
+	if err := e.instance.EnsureDatabase(ctx, f.Reservation, databaseSpec(mg)); err != nil {
 		return e.failStep(mg, v1alpha1.TypeDatabaseReady, err)
 	}
-	setup.Mark(mg, passed(v1alpha1.TypeDatabaseReady))
-	if err := e.applySecondLogin(ctx, mg, f, server.Second); err != nil {
-		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
-	}
-	results, err := e.logIn(ctx, mg, f)
-	if err != nil {
-		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
-	}
-	// A failed extension must not delay the end of the previous login.
-	if c, _ := f.previous(); expired(mg, f) {
-		_, err := f.credential.ReadCurrent(ctx)
-		if err == nil {
-			err = e.instance.DisableLogin(ctx, c)
-		}
-		if err != nil {
+	setup.Mark(mg, role.Passed(v1alpha1.TypeDatabaseReady))
+	// The second login is created when the first password is issued for it.
+	if second := f.Server.Second; second != nil && (second.Role != nil || f.Credential.Login == f.Reservation.Second) {
+		if err := e.applyRole(ctx, mg, f, f.Reservation.Second); err != nil {
 			return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 		}
 	}
-	if err := e.checkExtensions(mg, f, results); err != nil {
+	results, err := e.logIn(ctx, mg, f)
+	if err == nil {
+		err = e.revokeExpired(ctx, mg, f) // A failed extension must not delay this.
+	}
+	if err != nil {
+		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
+	}
+	if err := e.reportExtensions(mg, f, results); err != nil {
 		return e.failStep(mg, v1alpha1.TypeExtensionsReady, err)
 	}
 	// The status must have the OID, because it shows later that the database existed.
-	if server, err = e.instance.Observe(ctx, e.names); err != nil {
+	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil {
 		return e.fail(mg, err)
 	}
-	e.reportServer(mg, server)
-	if f.credential.ready() && e.extensionError == nil && server.Database != nil {
-		v := &verification{key: e.verificationKey(mg, f, server), at: time.Now(), credentialVersion: f.credential.Version}
-		for _, r := range results {
-			v.addInstalled(r.Extension)
+	e.reportServer(mg, f.Server)
+	if f.Credential.Issued() && created(f.Server) {
+		v := &role.Verification{Unavailable: e.extensionError}
+		for _, x := range results {
+			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})
 		}
-		e.cache.setVerification(mg.GetUID(), v)
+		e.Remember(mg, &f.Facts, v)
 	}
 	return nil
 }
 
-// applyRole creates or updates a role. A new role gets the password here. So does a role that can
-// log in again, because its earlier password must not work.
-func (e *external) applyRole(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts, c postgresql.Reservation, role *postgresql.RoleFacts) error {
+// applyRole creates or updates the owner role or the second login.
+func (e *external) applyRole(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts, name string) (err error) {
+	r, server := f.Role(name)
 	// The spec can have changed since the preflight checks.
-	if err := CheckConnectionLimit(mg, mg.Spec.ForProvider.Owner.ConnectionLimit, role, e.cfg); err != nil {
+	if err := role.CheckConnectionLimit(mg, server.Role, e.Config); err != nil {
 		return err
 	}
-	spec := roleSpec(mg, f, c.Role, "")
-	var err error
-	switch {
-	case role == nil:
-		spec.Password, err = f.credential.Read(ctx)
-	case f.credential.ready() && !spec.KeepLogin && (!role.Login || role.ValidUntil != nil):
-		spec.Password, err = f.credential.ReadCurrent(ctx)
-	}
-	if err != nil {
-		return err
-	}
-	_, err = e.instance.EnsureRole(ctx, c, spec)
-	return err
-}
-
-// applySecondLogin creates the second login if the password is for it, and updates an existing one.
-func (e *external) applySecondLogin(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts, second *postgresql.Facts) error {
-	if second == nil || second.Role == nil && f.credential.login != f.reservation.Second {
-		return nil
-	}
-	c := f.reservation.SecondLogin()
-	if second.RoleRecord == nil {
-		if _, err := e.instance.Reserve(ctx, c); err != nil {
+	if server.RoleRow == nil { // A new second login.
+		if _, err := e.instance.Reserve(ctx, r); err != nil {
 			return err
 		}
 	}
-	return e.applyRole(ctx, mg, f, c, second.Role)
+	spec := f.RoleSpec(mg, name)
+	if spec.Password, err = f.InitialPassword(ctx, name); err != nil {
+		return err
+	}
+	return e.instance.EnsureRole(ctx, r, spec)
 }
 
-// logIn verifies the password, records its version, and applies the extensions. All of this needs only
+// logIn proves the password, records its version, and applies the extensions. All of this needs only
 // one new connection, which is expensive for the server. The password of the role changes only if the
 // server rejects the login.
 func (e *external) logIn(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) ([]postgresql.ExtensionResult, error) {
-	if !f.credential.ready() {
+	if !f.Credential.Issued() {
 		return nil, nil
 	}
-	password, err := f.credential.Read(ctx)
+	password, err := f.Credential.Read(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c, specs := f.login(), extensionSpecs(mg)
-	results, err := e.instance.EnsureExtensions(ctx, c, password, specs)
-	if postgresql.IsPasswordRejected(err) {
-		if _, err := f.credential.ReadCurrent(ctx); err != nil {
+	r, _ := f.Role(f.Credential.Login)
+	results, err := e.instance.EnsureExtensions(ctx, r, password, extensionSpecs(mg))
+	if errors.Is(err, postgresql.ErrPasswordRejected) {
+		spec := f.RoleSpec(mg, r.Role)
+		if spec.Password, err = f.Credential.ReadCurrent(ctx); err != nil {
 			return nil, err
 		}
-		if _, err := e.instance.EnsureRole(ctx, c, roleSpec(mg, f, c.Role, password)); err != nil {
+		if err := e.instance.EnsureRole(ctx, r, spec); err != nil {
 			return nil, err
 		}
-		results, err = e.instance.EnsureExtensions(ctx, c, password, specs)
+		results, err = e.instance.EnsureExtensions(ctx, r, password, extensionSpecs(mg))
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := e.instance.RecordCredential(ctx, c, f.credential.Version); err != nil {
+	if err := e.instance.RecordCredential(ctx, r, f.Credential.Version.ID); err != nil {
 		return nil, err
 	}
-	setup.Mark(mg, passed(v1alpha1.TypeRoleReady))
+	setup.Mark(mg, role.Passed(v1alpha1.TypeRoleReady))
 	return results, nil
 }
 
-// checkExtensions returns the errors of extensions. An extension that the server does not have is
-// reported, but is not an error.
-func (e *external) checkExtensions(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) error {
-	if !f.credential.ready() && len(extensionSpecs(mg)) > 0 {
-		return connect.WithReason(errors.New(f.credential.Message), v1alpha1.ReasonCredentialNotReady)
-	}
-	var failures, missing []error
-	for _, r := range results {
-		if r.Err != nil {
-			failures = append(failures, r.Err)
-		}
-		if postgresql.IsExtensionUnavailable(r.Err) {
-			missing = append(missing, r.Err)
-		}
-	}
-	if len(failures) > len(missing) {
-		return connect.WithReason(errors.Join(failures...), extensionReason(failures[0]))
-	}
-	if len(missing) > 0 {
-		e.extensionError = errors.Join(missing...)
-		setup.Report(mg, e.recorder, failed(v1alpha1.TypeExtensionsReady, v1alpha1.ReasonExtensionUnavailable, e.extensionError.Error()))
+// revokeExpired ends the previous login if its overlap is over.
+func (e *external) revokeExpired(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
+	name := f.ExpiredLogin(mg)
+	if name == "" {
 		return nil
 	}
-	setup.Mark(mg, passed(v1alpha1.TypeExtensionsReady))
-	return nil
+	if _, err := f.Credential.ReadCurrent(ctx); err != nil {
+		return err
+	}
+	r, _ := f.Role(name)
+	return e.instance.Revoke(ctx, r, postgresql.Revocation{})
 }
 
-func extensionReason(err error) xpv2.ConditionReason {
-	if postgresql.IsExtensionUnavailable(err) {
-		return v1alpha1.ReasonExtensionUnavailable
+// reportExtensions returns the errors of extensions. An extension that the server does not have is
+// reported, but is not an error.
+func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) error {
+	if !f.Credential.Issued() && len(extensionSpecs(mg)) > 0 {
+		return f.Credential.Missing
 	}
-	if r := group.ReasonOf(err); r != v1alpha1.ReasonFailed {
-		return r
+	var errs []error
+	for _, r := range results {
+		errs = append(errs, r.Err)
 	}
-	return v1alpha1.ReasonExtensionFailed
+	if slices.ContainsFunc(errs, func(err error) bool { return err != nil && !errors.Is(err, postgresql.ErrExtensionUnavailable) }) {
+		return connect.WithReason(errors.Join(errs...), v1alpha1.ReasonExtensionFailed) // An SQLSTATE can have a more precise reason.
+	}
+	c := role.Passed(v1alpha1.TypeExtensionsReady)
+	if e.extensionError = errors.Join(errs...); e.extensionError != nil {
+		c = role.Failed(c.Type, v1alpha1.ReasonExtensionUnavailable, e.extensionError.Error())
+	}
+	setup.Report(mg, e.Recorder, c)
+	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/jackc/pgerrcode"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -22,17 +23,18 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
-	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
 var (
 	errBoom     = errors.New("boom")
-	rejected    = &postgresql.Error{Code: "28P01", Message: "password authentication failed"}
-	unreachable = &postgresql.Error{Code: "57P03", Message: "the database system is starting up"}
+	rejected    = &postgresql.Error{Code: pgerrcode.InvalidPassword, Message: "password authentication failed"}
+	unreachable = &postgresql.Error{Code: pgerrcode.CannotConnectNow, Message: "the database system is starting up"}
 
-	// self is the owner in the records of a PGDatabase without a composite.
+	// self is the owner in the registry rows of a PGDatabase without a composite.
 	self = postgresql.Owner{ControlPlane: "here", UID: "uid", Namespace: "shop", Name: "orders", Holder: "uid"}
 
 	past = metav1.NewTime(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
@@ -41,37 +43,48 @@ var (
 // password is the password in the Secret login. No error may contain it.
 const password = "s3ntinel"
 
-// A fakeServer returns fixed results and records the calls.
+// changes are what has happened on a fakeServer.
+type changes struct {
+	Reserved, RoleApplied, PasswordSet, DatabaseApplied bool
+	// Proven is the recorded version of the password. Revoked is the role that lost its login.
+	Proven, Revoked string
+
+	Retained, SessionsEnded, DatabaseDropped, RoleDropped bool
+}
+
+// A fakeServer returns fixed facts. Like a real server, it refuses changes in an impossible order.
 type fakeServer struct {
-	facts      *postgresql.Facts
-	observeErr error
-	copyErr    error
+	facts *postgresql.Facts
 	// accepts has the passwords that log in.
 	accepts   map[string]bool
-	loginErr  error
 	installed map[string]postgresql.Extension
 	available map[string]postgresql.AvailableExtension
 	results   []postgresql.ExtensionResult
-	// databases are the recorded databases of the object.
+	// databases are the registered databases of the object.
 	databases []string
 	sessions  map[string]int
-	// fail has the errors of calls.
-	fail map[string]error
-	kept *postgresql.KeptRole
+	kept      *postgresql.KeptRole
 
-	calls []string
+	observeErr, copyErr, loginErr, registryErr, roleErr, databaseErr error
+
+	changes changes
+	logins  int
 }
 
-func (s *fakeServer) call(name string) error {
-	s.calls = append(s.calls, name)
-	return s.fail[name]
+// change sets done, unless the change is not possible yet or has an error.
+func change(done *bool, possible bool, err error) error {
+	if !possible {
+		return errors.New("an earlier step is missing")
+	}
+	*done = err == nil
+	return err
 }
 
 func (s *fakeServer) Observe(context.Context, postgresql.Names) (*postgresql.Facts, error) {
 	return s.facts, s.observeErr
 }
 
-func (s *fakeServer) Recorded(_ context.Context, controlPlane, holder string) ([]string, error) {
+func (s *fakeServer) DatabasesOf(_ context.Context, controlPlane, holder string) ([]string, error) {
 	if controlPlane != "here" || holder != "uid" {
 		return nil, errBoom
 	}
@@ -82,95 +95,83 @@ func (s *fakeServer) Sessions(_ context.Context, database string) (int, error) {
 	return s.sessions[database], nil
 }
 
-func (s *fakeServer) CheckQuota(context.Context, postgresql.Reservation) error {
-	return s.fail["CheckQuota"]
-}
+func (s *fakeServer) CheckQuota(context.Context, postgresql.Reservation) error { return nil }
+func (s *fakeServer) CheckCopy(context.Context) error                          { return s.copyErr }
 
-func (s *fakeServer) CheckLogin(_ context.Context, _, pass, _ string) error {
-	return s.login("CheckLogin", pass)
-}
-
-func (s *fakeServer) LogIn(_ context.Context, _, pass, _ string) (map[string]postgresql.Extension, error) {
-	return s.installed, s.login("LogIn", pass)
-}
-
-func (s *fakeServer) login(call, pass string) error {
-	s.calls = append(s.calls, call)
-	if s.loginErr != nil {
-		return s.loginErr
+func (s *fakeServer) LogIn(_ context.Context, user postgresql.Credential, _ string) (map[string]postgresql.Extension, error) {
+	s.logins++
+	if s.loginErr == nil && !s.accepts[user.Password] {
+		return nil, rejected
 	}
-	if !s.accepts[pass] {
-		return rejected
-	}
-	return nil
+	return s.installed, s.loginErr
 }
 
 func (s *fakeServer) Extensions(context.Context, string) (map[string]postgresql.Extension, error) {
-	return s.installed, s.call("Extensions")
+	return s.installed, nil
 }
 
-func (s *fakeServer) AvailableExtensions(context.Context, []string) (map[string]postgresql.AvailableExtension, error) {
-	return s.available, s.call("AvailableExtensions")
+func (s *fakeServer) AvailableExtensions(context.Context, []postgresql.ExtensionSpec) (map[string]postgresql.AvailableExtension, error) {
+	return s.available, nil
 }
 
 func (s *fakeServer) Reserve(context.Context, postgresql.Reservation) (*postgresql.Facts, error) {
-	return s.facts, s.call("Reserve")
+	return s.facts, change(&s.changes.Reserved, true, s.registryErr)
 }
 
-func (s *fakeServer) EnsureRole(_ context.Context, _ postgresql.Reservation, r postgresql.RoleSpec) (bool, error) {
-	name := "EnsureRole"
+func (s *fakeServer) EnsureRole(_ context.Context, _ postgresql.Reservation, r postgresql.RoleSpec) error {
 	if r.Password != "" {
-		name = "EnsureRole with password"
-		s.accepts = map[string]bool{r.Password: true}
+		s.accepts, s.changes.PasswordSet = map[string]bool{r.Password: true}, true
+		if s.facts.Role == nil {
+			s.facts.Role = newServerFacts().Role
+		}
 	}
-	return false, s.call(name)
+	return change(&s.changes.RoleApplied, s.changes.Reserved && s.facts.Role != nil, s.roleErr)
 }
 
-func (s *fakeServer) EnsureDatabase(context.Context, postgresql.Reservation, postgresql.DatabaseSpec) (bool, error) {
-	return false, s.call("EnsureDatabase")
+func (s *fakeServer) EnsureDatabase(context.Context, postgresql.Reservation, postgresql.DatabaseSpec) error {
+	return change(&s.changes.DatabaseApplied, s.changes.RoleApplied, s.databaseErr)
 }
 
-func (s *fakeServer) EnsureExtensions(_ context.Context, _ postgresql.Reservation, pass string, _ []postgresql.ExtensionSpec) ([]postgresql.ExtensionResult, error) {
-	return s.results, s.login("EnsureExtensions", pass)
+func (s *fakeServer) EnsureExtensions(
+	ctx context.Context, r postgresql.Reservation, password string, _ []postgresql.ExtensionSpec,
+) ([]postgresql.ExtensionResult, error) {
+	_, err := s.LogIn(ctx, postgresql.Credential{Password: password}, r.Database)
+	return s.results, change(new(bool), s.changes.DatabaseApplied, err)
 }
 
 func (s *fakeServer) RecordCredential(_ context.Context, _ postgresql.Reservation, version string) error {
-	return s.call("RecordCredential " + version)
+	s.changes.Proven = version
+	return nil
 }
 
-func (s *fakeServer) DisableLogin(_ context.Context, c postgresql.Reservation) error {
-	return s.call("DisableLogin " + c.Role)
+func (s *fakeServer) Revoke(_ context.Context, r postgresql.Reservation, _ postgresql.Revocation) error {
+	s.changes.Revoked = r.Role
+	return nil
 }
 
-func (s *fakeServer) ExpireLogin(_ context.Context, c postgresql.Reservation, _ time.Time) error {
-	return s.call("ExpireLogin " + c.Role)
+func (s *fakeServer) Retain(context.Context, postgresql.Reservation) error {
+	return change(&s.changes.Retained, true, s.registryErr)
 }
-
-func (s *fakeServer) CheckCopy(context.Context) error { return s.copyErr }
-
-func (s *fakeServer) Retain(context.Context, postgresql.Reservation) error { return s.call("Retain") }
 
 func (s *fakeServer) DropDatabase(_ context.Context, _ postgresql.Reservation, terminate bool) error {
-	if terminate {
-		return s.call("DropDatabase and sessions")
-	}
-	return s.call("DropDatabase")
+	s.changes.SessionsEnded = terminate
+	return change(&s.changes.DatabaseDropped, true, s.databaseErr)
 }
 
 func (s *fakeServer) DropRole(context.Context, postgresql.Reservation) (*postgresql.KeptRole, error) {
-	return s.kept, s.call("DropRole")
+	return s.kept, change(&s.changes.RoleDropped, s.changes.DatabaseDropped, s.roleErr)
 }
 
 // newServerFacts returns the facts of a database that matches the spec.
 func newServerFacts(mods ...func(*postgresql.Facts)) *postgresql.Facts {
 	f := &postgresql.Facts{
-		Server:         postgresql.ServerFacts{Version: 170002, Identity: "system"},
-		Time:           time.Now(),
-		Role:           &postgresql.RoleFacts{OID: 10, Login: true, Inherit: true, ConnectionLimit: -1},
-		Database:       &postgresql.DatabaseFacts{OID: 20, OwnerOID: 10, AllowConnections: true, ConnectionLimit: -1, Encoding: "UTF8", Collate: "C"},
-		RoleRecord:     &postgresql.Record{State: postgresql.StateCreated, OID: 10, ServerIdentity: "system", Owner: self},
-		DatabaseRecord: &postgresql.Record{State: postgresql.StateCreated, OID: 20, ServerIdentity: "system", Owner: self},
-		ActsAsOwner:    true,
+		Server:          postgresql.ServerFacts{Version: 170002, Identity: "system"},
+		Time:            time.Now(),
+		Role:            &postgresql.RoleFacts{OID: 10, Login: true, Inherit: true, ConnectionLimit: -1},
+		Database:        &postgresql.DatabaseFacts{OID: 20, OwnerOID: 10, AllowConnections: true, ConnectionLimit: -1, Encoding: "UTF8", Collate: "C"},
+		RoleRow:         &postgresql.RegistryRow{State: postgresql.StateCreated, OID: 10, ServerIdentity: "system", Owner: self},
+		DatabaseRow:     &postgresql.RegistryRow{State: postgresql.StateCreated, OID: 20, ServerIdentity: "system", Owner: self},
+		ManagerIsMember: true,
 	}
 	for _, m := range mods {
 		m(f)
@@ -178,12 +179,12 @@ func newServerFacts(mods ...func(*postgresql.Facts)) *postgresql.Facts {
 	return f
 }
 
-// empty removes the role, the database and their records.
+// empty removes the role, the database and their registry rows.
 func empty(f *postgresql.Facts) { *f = postgresql.Facts{Server: f.Server} }
 
-// verified records a version of the password.
+// verified registry rows a version of the password.
 func verified(version string) func(*postgresql.Facts) {
-	return func(f *postgresql.Facts) { f.RoleRecord.CredentialVersion = version }
+	return func(f *postgresql.Facts) { f.RoleRow.CredentialVersion = version }
 }
 
 // newDatabase returns a PGDatabase without a composite, with the password in the Secret login.
@@ -223,23 +224,11 @@ func newSecret(name, user, pass string) *corev1.Secret {
 	}
 }
 
-// A recorder records the reasons of events.
+// A recorder registry rows the reasons of events.
 type recorder struct{ events []event.Reason }
 
 func (r *recorder) Event(_ runtime.Object, e event.Event)    { r.events = append(r.events, e.Reason) }
 func (r *recorder) WithAnnotations(...string) event.Recorder { return r }
-
-// secretsOf returns the names of Secrets for the index of PGDatabases.
-func secretsOf(o client.Object) (names []string) {
-	p := o.(*v1alpha1.PGDatabase).Spec.ForProvider
-	if s := p.Owner.PasswordFrom.SecretKeyRef; s != nil {
-		names = append(names, s.Name)
-	}
-	if c := p.LoginCheck; c != nil {
-		names = append(names, c.SecretRef.Name)
-	}
-	return names
-}
 
 // newExternal returns an external client for the database orders with the role shop.
 func newExternal(t *testing.T, s *fakeServer, objects ...client.Object) *external {
@@ -250,41 +239,22 @@ func newExternal(t *testing.T, s *fakeServer, objects ...client.Object) *externa
 			t.Fatal(err)
 		}
 	}
-	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
-		WithIndex(&v1alpha1.PGDatabase{}, index.PGDatabaseBySecret, secretsOf).
-		WithIndex(&v1alpha1.PGLogin{}, index.PGLoginBySecret, func(o client.Object) []string {
-			return []string{o.(*v1alpha1.PGLogin).Spec.ForProvider.LoginCheck.SecretRef.Name}
-		}).Build()
+	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).Build()
 	secrets := connect.NewSecrets(kube, kube)
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{UID: "config", Generation: 1}}
-	return &external{
-		Login: &Login{connector: &connector{
-			kube: kube, live: kube, secrets: secrets, postgres: connect.NewPostgres(kube, secrets, nil), owners: owner.NewResolver(kube),
-			controlPlane: "here", interval: time.Hour, cache: newCache(), recorder: &recorder{},
-			usage: (&usage.Meter{}).Of,
-		},
-			cfg:      &connect.PostgresConfig{Object: pc, Server: v1alpha1.ServerSpec{Host: "db.example", Port: 5432, SSLMode: "verify-full"}},
-			instance: s,
-			names:    postgresql.Names{Database: "orders", Role: "shop"},
-		}}
+	o := setup.Options{Secrets: secrets, Postgres: connect.NewPostgres(kube, secrets, nil), ControlPlane: "here", VerifyInterval: time.Hour}
+	return &external{instance: s, usage: (&usage.Meter{}).Of, Client: &role.Client{
+		Connector: &role.Connector{Options: o, Kube: kube, Live: kube, Owners: owner.NewResolver(kube), Recorder: &recorder{}},
+		Config:    &connect.PostgresConfig{Object: pc, Server: v1alpha1.ServerSpec{Host: "db.example", Port: 5432, SSLMode: "verify-full"}},
+		Server:    s,
+		Names:     postgresql.Names{Database: "orders", Role: "shop"},
+	}}
 }
 
-// ownerCredential returns the source of the owner role's password.
-func (e *external) ownerCredential(t *testing.T, db *v1alpha1.PGDatabase, server *postgresql.Facts) (*Credential, error) {
-	t.Helper()
-	o := db.Spec.ForProvider.Owner
-	return e.Credential(t.Context(), db.Namespace, o.PasswordFrom, o.SecondLogin, server)
+// controlled sets a composite with the uid tenant as the controller.
+func controlled(db *v1alpha1.PGDatabase) {
+	db.OwnerReferences = []metav1.OwnerReference{{APIVersion: "example.org/v1", Kind: "Tenant", Name: "orders", UID: "tenant", Controller: ptr.To(true)}}
 }
-
-// controlledBy sets a composite with the uid tenant as the controller.
-func controlledBy(apiVersion string) func(*v1alpha1.PGDatabase) {
-	return func(db *v1alpha1.PGDatabase) {
-		db.OwnerReferences = []metav1.OwnerReference{{APIVersion: apiVersion, Kind: "Tenant", Name: "orders", UID: "tenant", Controller: ptr.To(true)}}
-	}
-}
-
-// controlled sets a composite of another API group as the controller.
-var controlled = controlledBy("example.org/v1")
 
 // deleted returns a PGDatabase that is being deleted.
 func deleted(p commonv1alpha1.DeletionPolicy, mods ...func(*v1alpha1.PGDatabase)) *v1alpha1.PGDatabase {
@@ -292,4 +262,20 @@ func deleted(p commonv1alpha1.DeletionPolicy, mods ...func(*v1alpha1.PGDatabase)
 		db.DeletionTimestamp = &past
 		db.Spec.ForProvider.DeletionPolicy = p
 	})...)
+}
+
+// loginCheck returns LoginVerified with a reason.
+func loginCheck(r xpv2.ConditionReason) xpv2.Condition {
+	if r == v1alpha1.ReasonPassed {
+		return role.Passed(v1alpha1.TypeLoginVerified)
+	}
+	return role.Failed(v1alpha1.TypeLoginVerified, r, "")
+}
+
+// newCredential returns a credential of the role shop.
+func newCredential(version, password string) *role.Credential {
+	return &role.Credential{
+		Version: v1alpha1.CredentialVersion{ID: version}, Login: "shop",
+		Get: func(context.Context) ([]string, error) { return []string{password}, nil },
+	}
 }

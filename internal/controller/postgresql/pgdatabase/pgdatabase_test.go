@@ -2,7 +2,6 @@ package pgdatabase
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,20 +11,20 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/test"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/jackc/pgerrcode"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
-	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 )
 
 func TestConnect(t *testing.T) {
@@ -44,8 +43,8 @@ func TestConnect(t *testing.T) {
 	for name, tc := range map[string]struct {
 		mg       *v1alpha1.PGDatabase
 		database string
-		// released is true if the object can go without its provider config.
-		released bool
+		// orphaned is true if the object can go without its provider config.
+		orphaned bool
 		err      error
 	}{
 		"name of the object":                     {mg: newDatabase(config("default")), database: "orders"},
@@ -54,26 +53,26 @@ func TestConnect(t *testing.T) {
 		"name in the spec and external name":     {mg: newDatabase(config("default"), spec, renamed), database: "shop db"},
 		"deleted":                                {mg: deleted(commonv1alpha1.DeletionDelete, config("default")), database: "orders"},
 		"missing provider config":                {mg: newDatabase(config("missing")), err: cmpopts.AnyError},
-		"missing provider config, policy Retain": {mg: deleted(commonv1alpha1.DeletionRetain, config("missing")), released: true},
+		"missing provider config, policy Retain": {mg: deleted(commonv1alpha1.DeletionRetain, config("missing")), orphaned: true},
 		"missing provider config, policy Delete": {mg: deleted(commonv1alpha1.DeletionDelete, config("missing")), err: cmpopts.AnyError},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mg := tc.mg
 			mg.Finalizers = []string{"f"}
-			c := newExternal(t, &fakeServer{}, mg.DeepCopy(), pc.DeepCopy(), newSecret("login", "admin", password)).connector
-			if err := c.kube.Get(t.Context(), client.ObjectKeyFromObject(mg), mg); err != nil {
+			c := &connector{Connector: newExternal(t, &fakeServer{}, mg.DeepCopy(), pc.DeepCopy(), newSecret("login", "admin", password)).Connector}
+			if err := c.Kube.Get(t.Context(), client.ObjectKeyFromObject(mg), mg); err != nil {
 				t.Fatal(err)
 			}
 			got, err := c.Connect(t.Context(), mg)
 			if !cmp.Equal(tc.err, err, cmpopts.EquateErrors()) {
 				t.Fatalf("Connect(...): want error %v, got %v", tc.err, err)
 			}
-			if e, ok := got.(*external); ok && e.names != (postgresql.Names{Database: tc.database, Role: "shop"}) {
-				t.Errorf("Connect(...): want database %q, got %v", tc.database, e.names)
+			if e, ok := got.(*external); ok && e.Names != (postgresql.Names{Database: tc.database, Role: "shop"}) {
+				t.Errorf("Connect(...): want database %q, got %v", tc.database, e.Names)
 			} else if !ok && tc.database != "" {
 				t.Errorf("Connect(...): got %T", got)
 			}
-			if tc.released {
+			if tc.orphaned {
 				if o, err := got.Observe(t.Context(), mg); err != nil || o.ResourceExists {
 					t.Errorf("want an object that can go, got %v and error %v", o, err)
 				}
@@ -93,7 +92,7 @@ func TestObserve(t *testing.T) {
 	offered := map[string]postgresql.AvailableExtension{"citext": {Name: "citext"}}
 	accepts := map[string]bool{password: true}
 	ofOther := func(f *postgresql.Facts) {
-		f.RoleRecord, f.DatabaseRecord.Owner = nil, postgresql.Owner{ControlPlane: "here", UID: "other", Holder: "other"}
+		f.RoleRow, f.DatabaseRow.Owner = nil, postgresql.Owner{ControlPlane: "here", UID: "other", Holder: "other"}
 	}
 	restored := &postgresql.RestoredCopyError{}
 
@@ -118,26 +117,43 @@ func TestObserve(t *testing.T) {
 		"new database":                    {newDatabase(), &fakeServer{facts: newServerFacts(empty)}, create},
 		"new database without a password": {newDatabase(noSecret), &fakeServer{facts: newServerFacts(empty)}, want{Exists: true, UpToDate: true, Ready: noLogin}},
 		"database of another owner":       {newDatabase(), &fakeServer{facts: newServerFacts(ofOther)}, stopped(v1alpha1.ReasonConflict)},
-		"lost database":                   {newDatabase(), &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.Database = nil })}, stopped(v1alpha1.ReasonDataLost)},
-		"replaced database":               {newDatabase(), &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.Database.OID = 21 })}, stopped(v1alpha1.ReasonIdentityChanged)},
-		"ready":                           {newDatabase(), &fakeServer{facts: newServerFacts(), accepts: accepts}, ready},
-		"drift, without a login":          {newDatabase(), &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.Role.Login = false })}, want{Exists: true, Diff: "login"}},
-		"rejected password":               {newDatabase(), &fakeServer{facts: newServerFacts()}, want{Exists: true, Diff: "password"}},
-		"restored copy with drift":        {newDatabase(), &fakeServer{facts: newServerFacts(), copyErr: restored}, stopped(v1alpha1.ReasonRestoredCopy)},
-		"restored copy without drift":     {newDatabase(), &fakeServer{facts: newServerFacts(), accepts: accepts, copyErr: restored}, ready},
-		"login rejected by pg_hba.conf":   {newDatabase(), &fakeServer{facts: newServerFacts(), loginErr: &postgresql.Error{Code: "28000"}}, want{Err: v1alpha1.ReasonLoginRejected}},
+		"lost database": {
+			newDatabase(), &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.Database = nil })}, stopped(v1alpha1.ReasonDataLost),
+		},
+		"replaced database": {
+			newDatabase(), &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.Database.OID = 21 })}, stopped(v1alpha1.ReasonIdentityChanged),
+		},
+		"ready": {newDatabase(), &fakeServer{facts: newServerFacts(), accepts: accepts}, ready},
+		"drift, without a login": {
+			newDatabase(), &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.Role.Login = false })}, want{Exists: true, Diff: "login"},
+		},
+		"rejected password":           {newDatabase(), &fakeServer{facts: newServerFacts()}, want{Exists: true, Diff: "password"}},
+		"restored copy with drift":    {newDatabase(), &fakeServer{facts: newServerFacts(), copyErr: restored}, stopped(v1alpha1.ReasonRestoredCopy)},
+		"restored copy without drift": {newDatabase(), &fakeServer{facts: newServerFacts(), accepts: accepts, copyErr: restored}, ready},
+		"login rejected by pg_hba.conf": {
+			newDatabase(), &fakeServer{facts: newServerFacts(), loginErr: &postgresql.Error{Code: pgerrcode.InvalidAuthorizationSpecification}},
+			want{Err: v1alpha1.ReasonLoginRejected},
+		},
 		"new database, no such extension": {newDatabase(citext), &fakeServer{facts: newServerFacts(empty)}, stopped(unavailable)},
-		"missing extension":               {newDatabase(citext), &fakeServer{facts: newServerFacts(), accepts: accepts, available: offered}, want{Exists: true, Diff: "extension citext"}},
-		"unavailable extension":           {newDatabase(citext), &fakeServer{facts: newServerFacts(), accepts: accepts}, stopped(unavailable)},
+		"missing extension": {
+			newDatabase(citext), &fakeServer{facts: newServerFacts(), accepts: accepts, available: offered}, want{Exists: true, Diff: "extension citext"},
+		},
+		"unavailable extension": {newDatabase(citext), &fakeServer{facts: newServerFacts(), accepts: accepts}, stopped(unavailable)},
 		"missing and unavailable extension": {
 			newDatabase(withExtensions(v1alpha1.Extension{Name: "citext"}, v1alpha1.Extension{Name: "missing"})),
 			&fakeServer{facts: newServerFacts(), accepts: accepts, available: offered},
 			want{Exists: true, Diff: "extension citext", Events: []xpevent.Reason{"ExtensionUnavailable"}},
 		},
-		"template in use":                {newDatabase(template("busy")), &fakeServer{facts: newServerFacts(empty), sessions: map[string]int{"busy": 1}}, stopped(v1alpha1.ReasonInUse)},
-		"idle template":                  {newDatabase(template("idle")), &fakeServer{facts: newServerFacts(empty), sessions: map[string]int{"busy": 1}}, create},
-		"template in use after creation": {newDatabase(template("busy")), &fakeServer{facts: newServerFacts(), accepts: accepts, sessions: map[string]int{"busy": 1}}, ready},
-		"changed external name":          {newDatabase(), &fakeServer{facts: newServerFacts(empty), databases: []string{"first"}}, stopped(v1alpha1.ReasonExternalNameChanged)},
+		"template in use": {
+			newDatabase(template("busy")), &fakeServer{facts: newServerFacts(empty), sessions: map[string]int{"busy": 1}}, stopped(v1alpha1.ReasonInUse),
+		},
+		"idle template": {newDatabase(template("idle")), &fakeServer{facts: newServerFacts(empty), sessions: map[string]int{"busy": 1}}, create},
+		"template in use after creation": {
+			newDatabase(template("busy")), &fakeServer{facts: newServerFacts(), accepts: accepts, sessions: map[string]int{"busy": 1}}, ready,
+		},
+		"changed external name": {
+			newDatabase(), &fakeServer{facts: newServerFacts(empty), databases: []string{"first"}}, stopped(v1alpha1.ReasonExternalNameChanged),
+		},
 		"source of the password missing": {newDatabase(noSecret), &fakeServer{facts: newServerFacts(verified("1"))}, stopped(noLogin)},
 		"only observed":                  {newDatabase(onlyObserve), &fakeServer{facts: newServerFacts(ofOther)}, ready},
 		"only observed and missing":      {newDatabase(onlyObserve), &fakeServer{facts: newServerFacts(empty)}, want{}},
@@ -145,13 +161,14 @@ func TestObserve(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := newExternal(t, tc.server, newSecret("login", "shop", password))
-			if f := tc.server.facts; f != nil && f.RoleRecord != nil && f.RoleRecord.CredentialVersion == "" {
+			if f := tc.server.facts; f != nil && f.RoleRow != nil && f.RoleRow.CredentialVersion == "" {
 				recordPassword(t, e, f)
 			}
 			var got want
 			for range 2 {
 				o, err := e.Observe(t.Context(), tc.mg)
-				got = want{o.ResourceExists, o.ResourceUpToDate, o.Diff, tc.mg.GetCondition(xpv2.TypeReady).Reason, e.recorder.(*recorder).events, connect.ReasonOf(err, "")}
+				got = want{o.ResourceExists, o.ResourceUpToDate, o.Diff, tc.mg.GetCondition(xpv2.TypeReady).Reason, e.Recorder.(*recorder).events,
+					connect.ReasonOf(err, "")}
 				if err != nil && strings.Contains(err.Error(), password) {
 					t.Error("the error contains the password")
 				}
@@ -159,23 +176,21 @@ func TestObserve(t *testing.T) {
 			if diff := cmp.Diff(tc.want, got, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("Observe(...): -want, +got:\n%s", diff)
 			}
-			for _, c := range tc.server.calls {
-				if !slices.Contains([]string{"LogIn", "Extensions", "AvailableExtensions"}, c) {
-					t.Errorf("Observe(...) must not write, got call %s", c)
-				}
+			if c := tc.server.changes; c != (changes{}) {
+				t.Errorf("Observe(...) must not write, got %+v", c)
 			}
 		})
 	}
 }
 
-// recordPassword records the password of the Secret login as verified.
+// recordPassword registry rows the password of the Secret login as verified.
 func recordPassword(t *testing.T, e *external, f *postgresql.Facts) {
 	t.Helper()
-	c, err := e.ownerCredential(t, newDatabase(), recorded(""))
+	c, err := e.Credential(t.Context(), newDatabase(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.RoleRecord.CredentialVersion = c.Version
+	f.RoleRow.CredentialVersion = c.Version.ID
 }
 
 // TestLostDatabase verifies that the conditions of a lost database do not keep the results of
@@ -207,22 +222,22 @@ func TestLostDatabase(t *testing.T) {
 // credential, even if the delivered Secret could not be read before.
 func TestOverlapAfterError(t *testing.T) {
 	s := &fakeServer{facts: newServerFacts(verified("previous")), accepts: map[string]bool{password: true}}
-	s.facts.Second = newServerFacts(func(f *postgresql.Facts) { f.Role.SessionsActAsOwner = true })
+	s.facts.Second = newServerFacts(func(f *postgresql.Facts) { f.Role.SessionsActAsOwner, f.RoleRow.Name = true, "shop_2" })
 	mg := newDatabase(withLoginCheck("app"), func(db *v1alpha1.PGDatabase) {
 		db.Spec.ForProvider.Owner.SecondLogin = &v1alpha1.SecondLogin{Name: "shop_2", UsernameKey: "username"}
 		db.Status.AtProvider.CredentialVersion.ID, db.Status.AtProvider.LoginVerifiedTime = "previous", &past
-		db.SetConditions(passed(v1alpha1.TypeLoginVerified))
+		db.SetConditions(role.Passed(v1alpha1.TypeLoginVerified))
 	})
 	e := newExternal(t, s, newSecret("login", "shop_2", password), newSecret("app", "shop_2", password))
-	e.names.Second = "shop_2"
+	e.Names.Second = "shop_2"
 	recordPassword(t, e, s.facts.Second)
 
 	fails := true
-	e.secrets = connect.NewSecrets(e.kube, &test.MockClient{MockGet: func(ctx context.Context, k client.ObjectKey, o client.Object) error {
+	e.Secrets = connect.NewSecrets(e.Kube, &test.MockClient{MockGet: func(ctx context.Context, k client.ObjectKey, o client.Object) error {
 		if fails && k.Name == "app" {
 			return errBoom
 		}
-		return e.kube.Get(ctx, k, o)
+		return e.Kube.Get(ctx, k, o)
 	}})
 	if _, err := e.Observe(t.Context(), mg); err == nil {
 		t.Fatal("want an error")
@@ -240,7 +255,7 @@ func TestOverlapAfterError(t *testing.T) {
 // TestDroppedConflict verifies that a database of another owner is not reported as lost after it
 // was dropped.
 func TestDroppedConflict(t *testing.T) {
-	s := &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.RoleRecord, f.DatabaseRecord = nil, nil })}
+	s := &fakeServer{facts: newServerFacts(func(f *postgresql.Facts) { f.RoleRow, f.DatabaseRow = nil, nil })}
 	e, mg := newExternal(t, s, newSecret("login", "shop", password)), newDatabase()
 	if _, err := e.Observe(t.Context(), mg); err != nil || mg.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonConflict {
 		t.Fatalf("want a conflict, got %s and error %v", mg.GetCondition(xpv2.TypeReady).Reason, err)
@@ -254,7 +269,7 @@ func TestDroppedConflict(t *testing.T) {
 // TestBusyServer verifies that a Ready database stays Ready while the server has no free
 // connection, that a condition reports it, and that a new spec does not become Ready this way.
 func TestBusyServer(t *testing.T) {
-	full := &postgresql.Error{Code: "53300", Message: "sorry, too many clients already"}
+	full := &postgresql.Error{Code: pgerrcode.TooManyConnections, Message: "sorry, too many clients already"}
 	s, mg := &fakeServer{facts: newServerFacts(), accepts: map[string]bool{password: true}}, newDatabase()
 	e := newExternal(t, s, newSecret("login", "shop", password))
 	recordPassword(t, e, s.facts)
@@ -267,7 +282,7 @@ func TestBusyServer(t *testing.T) {
 			t.Errorf("%s: want Ready True and VerificationDelayed %s, got %s and %s (%s)", step, delayed, r.Status, d.Status, d.Message)
 		}
 	}
-	overdue := func() { e.cache.verification(mg.UID).at = time.Now().Add(-e.interval) }
+	overdue := func() { e.Cached(mg, &e.facts.Facts).At = time.Now().Add(-e.VerifyInterval) }
 	const yes, no, absent = corev1.ConditionTrue, corev1.ConditionFalse, corev1.ConditionUnknown
 	check("idle server", absent)
 
@@ -283,10 +298,10 @@ func TestBusyServer(t *testing.T) {
 	check("free connection for the login check", no)
 
 	overdue()
-	s.facts.FewConnections, s.calls = true, nil
+	s.facts.FewConnections, s.logins = true, 0
 	check("one free connection", yes)
-	if len(s.calls) > 0 {
-		t.Errorf("want the last free connection for the application, got the calls %v", s.calls)
+	if s.logins > 0 {
+		t.Errorf("want the last free connection for the application, got %d logins", s.logins)
 	}
 	s.facts.FewConnections = false
 	check("several free connections", no)
@@ -307,7 +322,7 @@ func TestPasswordRepaired(t *testing.T) {
 		t.Fatalf("want another password, got %q and error %v", o.Diff, err)
 	}
 	if _, err := e.Update(t.Context(), mg); err != nil || !s.accepts[password] {
-		t.Fatalf("want the password to be set, got error %v after %v", err, s.calls)
+		t.Fatalf("want the password to be set, got error %v after %v", err, s.changes)
 	}
 	if o, err := e.Observe(t.Context(), mg); err != nil || !o.ResourceUpToDate || mg.GetCondition(xpv2.TypeReady).Reason != xpv2.ReasonAvailable {
 		t.Errorf("want Ready, got %s and error %v", mg.GetCondition(xpv2.TypeReady).Reason, err)
@@ -318,8 +333,8 @@ func TestPasswordRepaired(t *testing.T) {
 // written to the server.
 func TestUnknownOwner(t *testing.T) {
 	s := &fakeServer{facts: newServerFacts()}
-	if _, err := newExternal(t, s, newSecret("login", "shop", password)).Observe(t.Context(), newDatabase(controlled)); err == nil || len(s.calls) > 0 {
-		t.Errorf("want an error and no call, got %v after %v", err, s.calls)
+	if _, err := newExternal(t, s, newSecret("login", "shop", password)).Observe(t.Context(), newDatabase(controlled)); err == nil || s.changes != (changes{}) {
+		t.Errorf("want an error and no change, got %v after %v", err, s.changes)
 	}
 }
 
@@ -346,7 +361,7 @@ func TestUpdateWithoutEffect(t *testing.T) {
 func TestConnectionLimit(t *testing.T) {
 	s, mg := &fakeServer{facts: newServerFacts(empty)}, newDatabase()
 	e := newExternal(t, s, newSecret("login", "shop", password))
-	e.cfg.Limits.ConnectionLimit = 10
+	e.Config.Limits.ConnectionLimit = 10
 	if _, err := e.Observe(t.Context(), mg); err != nil || mg.GetCondition(xpv2.TypeReady).Reason != v1alpha1.ReasonLimitExceeded {
 		t.Errorf("want LimitExceeded without a limit, got %s and error %v", mg.GetCondition(xpv2.TypeReady).Reason, err)
 	}
@@ -355,33 +370,7 @@ func TestConnectionLimit(t *testing.T) {
 		t.Fatalf("want a new database, got %v with %s and error %v", o, mg.GetCondition(xpv2.TypeReady).Reason, err)
 	}
 	mg.Spec.ForProvider.Owner.ConnectionLimit = ptr.To[int32](11)
-	if _, err := e.Create(t.Context(), mg); group.ReasonOf(err) != v1alpha1.ReasonLimitExceeded || len(s.calls) != 1 {
-		t.Errorf("want LimitExceeded after the reservation, got %v after the calls %v", err, s.calls)
-	}
-}
-
-// TestCredentialChanged verifies which changes of a BaoSecret trigger a reconcile of its users.
-func TestCredentialChanged(t *testing.T) {
-	s := &openbaov1alpha1.BaoSecret{}
-	s.SetConditions(xpv2.Available())
-	version, recreated, ready, label := s.DeepCopy(), s.DeepCopy(), s.DeepCopy(), s.DeepCopy()
-	recreated.Status.AtProvider.CreatedTime = ptr.To(metav1.Unix(1764530000, 0))
-	version.Status.AtProvider.Version = 2
-	ready.SetConditions(xpv2.Unavailable())
-	label.Labels = map[string]string{"l": "v"}
-	p := CredentialChanged()
-	for name, tc := range map[string]struct {
-		now  client.Object
-		want bool
-	}{
-		"version": {version, true}, "same version of a new record": {recreated, true}, "Ready": {ready, true}, "label": {label, false},
-		"other kind": {&corev1.Secret{}, false},
-	} {
-		if got := p.Update(event.UpdateEvent{ObjectOld: s, ObjectNew: tc.now}); got != tc.want {
-			t.Errorf("%s: want %t, got %t", name, tc.want, got)
-		}
-	}
-	if !p.Create(event.CreateEvent{Object: s}) || !p.Delete(event.DeleteEvent{Object: s}) {
-		t.Error("want a reconcile when a BaoSecret is created or deleted")
+	if _, err := e.Create(t.Context(), mg); group.ReasonOf(err) != v1alpha1.ReasonLimitExceeded || s.changes.RoleApplied {
+		t.Errorf("want LimitExceeded after the reservation, got %v after %+v", err, s.changes)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
 )
 
@@ -18,10 +19,10 @@ func TestReportFacts(t *testing.T) {
 	e, mg := newExternal(t, &fakeServer{}), newDatabase()
 	mg.Spec.ForProvider.DeletionPolicy = "Delete"
 	consumer := v1alpha1.ConsumerObservation{Host: "db.example", Port: 5432}
-	e.reportFacts(mg, &facts{consumer: consumer, server: newServerFacts(func(f *postgresql.Facts) {
+	e.reportFacts(mg, &facts{consumer: consumer, Facts: role.Facts{Server: newServerFacts(func(f *postgresql.Facts) {
 		f.Database.Owner = "shop"
-		f.DatabaseRecord.State = postgresql.StateRetained
-	})})
+		f.DatabaseRow.State = postgresql.StateRetained
+	})}})
 	want := v1alpha1.PGDatabaseObservation{
 		DatabaseOID: 20, Owner: "shop", Encoding: "UTF8", Locale: "C", ServerVersion: "17.2", ServerIdentity: "system",
 		Registry: v1alpha1.RegistryObservation{RecordedOwner: commonv1alpha1.RecordedOwner{Namespace: "shop", Name: "orders", UID: "uid"}, Retained: true},
@@ -30,14 +31,16 @@ func TestReportFacts(t *testing.T) {
 	if diff := cmp.Diff(want, mg.Status.AtProvider); diff != "" {
 		t.Errorf("status of a database: -want, +got:\n%s", diff)
 	}
-	e.reportFacts(mg, &facts{consumer: consumer, server: newServerFacts(empty)})
+	e.reportFacts(mg, &facts{consumer: consumer, Facts: role.Facts{Server: newServerFacts(empty)}})
 	want = v1alpha1.PGDatabaseObservation{DatabaseOID: 20, ServerVersion: "17.2", ServerIdentity: "system", Consumer: consumer, DeletionPolicy: "Delete"}
 	if diff := cmp.Diff(want, mg.Status.AtProvider); diff != "" {
 		t.Errorf("status of a missing database: -want, +got:\n%s", diff)
 	}
 
 	// Clusters can share a server, and have objects with the same name.
-	e.reportFacts(mg, &facts{consumer: consumer, server: newServerFacts(func(f *postgresql.Facts) { f.DatabaseRecord.Owner.ControlPlane = "there" })})
+	e.reportFacts(mg, &facts{consumer: consumer, Facts: role.Facts{Server: newServerFacts(func(f *postgresql.Facts) {
+		f.DatabaseRow.Owner.ControlPlane = "there"
+	})}})
 	if got := mg.Status.AtProvider.Registry.RecordedOwner; !got.OtherCluster {
 		t.Errorf("owner in another cluster: got %v", got)
 	}
@@ -78,23 +81,34 @@ func TestLoginVerifiedTime(t *testing.T) {
 	const passed, rejected = v1alpha1.ReasonPassed, v1alpha1.ReasonLoginRejected
 	for _, step := range []struct {
 		name         string
-		verification verification
+		verification role.Verification
 		version      string
 		changes      bool
 		secret       string
 	}{
-		{"first login", verification{credentialVersion: "1", login: passed, secret: "a/1"}, "1", true, "a/1"},
-		{"no change", verification{credentialVersion: "1", login: passed, secret: "a/1"}, "1", false, "a/1"},
-		{"the source of the password is missing", verification{login: passed, secret: "a/1"}, "1", false, "a/1"},
-		{"new password", verification{credentialVersion: "2", login: passed, secret: "a/2"}, "2", true, "a/2"},
-		{"login rejected", verification{credentialVersion: "2", login: rejected, secret: "a/3"}, "2", false, "a/2"},
-		{"login accepted again", verification{credentialVersion: "2", login: passed, secret: "a/4"}, "2", true, "a/4"},
+		{"first login", role.Verification{LoginCheck: loginCheck(passed), SecretVersion: "a/1"}, "1", true, "a/1"},
+		{"no change", role.Verification{LoginCheck: loginCheck(passed), SecretVersion: "a/1"}, "1", false, "a/1"},
+		{"new password", role.Verification{LoginCheck: loginCheck(passed), SecretVersion: "a/2"}, "2", true, "a/2"},
+		{"login rejected", role.Verification{LoginCheck: loginCheck(rejected), SecretVersion: "a/3"}, "2", false, "a/2"},
+		{"login accepted again", role.Verification{LoginCheck: loginCheck(passed), SecretVersion: "a/4"}, "2", true, "a/4"},
 	} {
-		f := newFacts(func(f *facts) { f.verification = &step.verification })
-		e.reportPlan(mg, f, decide(mg, f, e.cfg))
-		if changed := o.LoginVerifiedTime != nil && !o.LoginVerifiedTime.Equal(&past); changed != step.changes || o.CredentialVersion.ID != step.version || o.LoginVerifiedSecret != step.secret {
-			t.Errorf("%s: want a new time: %t, got %s with version %s and Secret %s", step.name, step.changes, o.LoginVerifiedTime, o.CredentialVersion.ID, o.LoginVerifiedSecret)
+		f := newFacts(func(f *facts) {
+			f.Verification, f.Credential = &step.verification, newCredential(step.version, password)
+			verified(step.version)(f.Server)
+		})
+		e.reportPlan(mg, f, decide(mg, f, e.Config))
+		if changed := o.LoginVerifiedTime != nil && !o.LoginVerifiedTime.Equal(&past); changed != step.changes || o.CredentialVersion.ID != step.version ||
+			o.LoginVerifiedSecret != step.secret {
+			t.Errorf("%s: want a new time: %t, got %s with version %s and Secret %s", step.name, step.changes, o.LoginVerifiedTime, o.CredentialVersion.ID,
+				o.LoginVerifiedSecret)
 		}
 		o.LoginVerifiedTime = past.DeepCopy()
+	}
+	f := newFacts(func(f *facts) {
+		f.Credential, f.Verification.LoginCheck = &role.Credential{Missing: errBoom}, loginCheck(passed)
+	})
+	e.reportPlan(mg, f, decide(mg, f, e.Config))
+	if o.CredentialVersion.ID != "2" || !o.LoginVerifiedTime.Equal(&past) {
+		t.Errorf("without a source of the password: want no change, got version %s at %s", o.CredentialVersion.ID, o.LoginVerifiedTime)
 	}
 }

@@ -1,6 +1,7 @@
 package pglogin
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -13,27 +14,26 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
-	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/pgdatabase"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 )
 
 // newFacts returns the facts of a login that matches the spec, but was not verified.
-func newFacts() *facts {
-	f := &facts{
-		database: &v1alpha1.PGDatabase{},
-		server: &postgresql.Facts{
-			Role:        &postgresql.RoleFacts{OID: 10, Login: true, Inherit: true, ConnectionLimit: -1},
-			Database:    &postgresql.DatabaseFacts{OID: 20, Owner: "shop"},
-			RoleRecord:  &postgresql.Record{State: postgresql.StateCreated, OID: 10, Owner: postgresql.Owner{UID: "uid"}},
-			ActsAsOwner: true,
+func newFacts() *role.Facts {
+	f := &role.Facts{
+		Server: &postgresql.Facts{
+			Role:            &postgresql.RoleFacts{OID: 10, Login: true, Inherit: true, ConnectionLimit: -1},
+			Database:        &postgresql.DatabaseFacts{OID: 20, Owner: "shop"},
+			RoleRow:         &postgresql.RegistryRow{State: postgresql.StateCreated, OID: 10, Owner: postgresql.Owner{UID: "uid"}},
+			ManagerIsMember: true,
 		},
-		password: &pgdatabase.Credential{Version: "1"},
+		Credential: &role.Credential{},
 	}
-	f.reservation.Owner.UID = "uid"
+	f.Reservation.Owner.UID = "uid"
 	return f
 }
 
 func TestDecide(t *testing.T) {
-	verified := func(v verification) func(*facts) { return func(f *facts) { f.verification = &v } }
+	verified := func(v role.Verification) func(*role.Facts) { return func(f *role.Facts) { f.Verification = &v } }
 	conflict := connect.WithReason(&postgresql.ConflictError{Kind: postgresql.KindRole, Name: "x"}, v1alpha1.ReasonConflict)
 	type want struct {
 		Exists, UpToDate, Verify     bool
@@ -44,38 +44,44 @@ func TestDecide(t *testing.T) {
 	}
 	const passed, noSecret, rejected = v1alpha1.ReasonPassed, v1alpha1.ReasonSecretNotReady, v1alpha1.ReasonLoginRejected
 	for name, tc := range map[string]struct {
-		change func(*facts)
+		change func(*role.Facts)
 		// worked is true if the credentials in the Secret have worked before.
 		worked bool
 		want   want
 	}{
-		"no database": {func(f *facts) { *f = facts{waiting: "no database"} }, false, want{
+		"no database": {func(f *role.Facts) {
+			*f = role.Facts{Blocked: role.Errorf(v1alpha1.ReasonDatabaseNotReady, "no database")}
+		}, false, want{
 			Exists: true, UpToDate: true, Ready: v1alpha1.ReasonDatabaseNotReady, RoleReady: v1alpha1.ReasonDatabaseNotReady,
 		}},
-		"role of another owner": {func(f *facts) { f.blocked = conflict }, false, want{
+		"role of another owner": {func(f *role.Facts) { f.Blocked = conflict }, false, want{
 			Exists: true, UpToDate: true, Ready: v1alpha1.ReasonConflict, RoleReady: v1alpha1.ReasonConflict, Warns: true,
 		}},
-		"no password": {func(f *facts) { f.password = &pgdatabase.Credential{Message: "no Secret"} }, false, want{
+		"no password": {func(f *role.Facts) {
+			f.Credential = &role.Credential{Missing: role.Errorf(v1alpha1.ReasonCredentialNotReady, "no Secret")}
+		}, false, want{
 			Exists: true, UpToDate: true, Ready: v1alpha1.ReasonCredentialNotReady, RoleReady: v1alpha1.ReasonCredentialNotReady,
 		}},
-		"no role":         {func(f *facts) { f.server.Role = nil }, false, want{}},
-		"role can expire": {func(f *facts) { f.server.Role.ValidUntil = &time.Time{} }, false, want{Exists: true, Diff: "expires"}},
-		"other holder":    {func(f *facts) { f.reservation.Owner.Holder = "new" }, false, want{Exists: true, Diff: "registry"}},
-		"no membership":   {func(f *facts) { f.server.ActsAsOwner = false }, false, want{Exists: true, Diff: "membership"}},
-		"not verified":    {func(*facts) {}, false, want{Exists: true, Verify: true}},
-		"old password":    {verified(verification{rejected: true}), false, want{Exists: true, Diff: "password"}},
-		"other access":    {verified(verification{login: passed}), false, want{Exists: true, Diff: "access"}},
-		"no login check":  {verified(verification{access: true}), false, want{Exists: true, UpToDate: true, Ready: xpv2.ReasonAvailable, RoleReady: passed}},
-		"all passed": {verified(verification{access: true, login: passed}), false, want{
+		"no role":         {func(f *role.Facts) { f.Server.Role = nil }, false, want{}},
+		"role can expire": {func(f *role.Facts) { f.Server.Role.ValidUntil = &time.Time{} }, false, want{Exists: true, Diff: "expires"}},
+		"other holder":    {func(f *role.Facts) { f.Reservation.Owner.Holder = "new" }, false, want{Exists: true, Diff: "registry"}},
+		"no membership":   {func(f *role.Facts) { f.Server.ManagerIsMember = false }, false, want{Exists: true, Diff: "membership"}},
+		"not verified":    {func(*role.Facts) {}, false, want{Exists: true, Verify: true}},
+		"old password":    {verified(role.Verification{PasswordRejected: true}), false, want{Exists: true, Diff: "password"}},
+		"other access": {
+			verified(role.Verification{LoginCheck: loginCheck(passed), Drift: []string{"access"}}), false, want{Exists: true, Diff: "access", LoginReady: passed},
+		},
+		"no login check": {verified(role.Verification{}), false, want{Exists: true, UpToDate: true, Ready: xpv2.ReasonAvailable, RoleReady: passed}},
+		"all passed": {verified(role.Verification{LoginCheck: loginCheck(passed)}), false, want{
 			Exists: true, UpToDate: true, Ready: xpv2.ReasonAvailable, RoleReady: passed, LoginReady: passed,
 		}},
-		"Secret not delivered yet": {verified(verification{access: true, login: noSecret}), false, want{
+		"Secret not delivered yet": {verified(role.Verification{LoginCheck: loginCheck(noSecret)}), false, want{
 			Exists: true, UpToDate: true, Ready: noSecret, RoleReady: passed, LoginReady: noSecret,
 		}},
-		"Secret deleted": {verified(verification{access: true, login: noSecret}), true, want{
+		"Secret deleted": {verified(role.Verification{LoginCheck: loginCheck(noSecret)}), true, want{
 			Exists: true, UpToDate: true, Ready: noSecret, RoleReady: passed, LoginReady: noSecret, Warns: true,
 		}},
-		"wrong password in the Secret": {verified(verification{access: true, login: rejected}), false, want{
+		"wrong password in the Secret": {verified(role.Verification{LoginCheck: loginCheck(rejected)}), false, want{
 			Exists: true, UpToDate: true, Ready: rejected, RoleReady: passed, LoginReady: rejected, Warns: true,
 		}},
 	} {
@@ -88,8 +94,8 @@ func TestDecide(t *testing.T) {
 			f := newFacts()
 			tc.change(f)
 			p := decide(mg, f)
-			got := want{Exists: p.exists, UpToDate: p.upToDate, Verify: p.verify, Diff: p.diff, Warns: len(p.warnings) > 0}
-			for _, c := range append(p.conditions, p.warnings...) {
+			got := want{Exists: p.Exists, UpToDate: p.UpToDate, Verify: p.Verify, Diff: strings.Join(p.Diff, ", "), Warns: len(p.Warnings) > 0}
+			for _, c := range append(p.Conditions, p.Warnings...) {
 				switch c.Type {
 				case xpv2.TypeReady:
 					got.Ready = c.Reason
@@ -104,4 +110,12 @@ func TestDecide(t *testing.T) {
 			}
 		})
 	}
+}
+
+// loginCheck returns LoginVerified with a reason.
+func loginCheck(r xpv2.ConditionReason) xpv2.Condition {
+	if r == v1alpha1.ReasonPassed {
+		return role.Passed(v1alpha1.TypeLoginVerified)
+	}
+	return role.Failed(v1alpha1.TypeLoginVerified, r, "")
 }

@@ -24,12 +24,14 @@ func TestDroppedWith(t *testing.T) {
 		retain          bool
 		want            bool
 	}{
-		"no composite":               {},
-		"deleted PGDatabase":         {database: metav1.ObjectMeta{DeletionTimestamp: &now}, want: true},
-		"deleted, with Retain":       {database: metav1.ObjectMeta{DeletionTimestamp: &now}, retain: true},
-		"same composite":             {login: metav1.ObjectMeta{OwnerReferences: of("a")}, database: metav1.ObjectMeta{OwnerReferences: of("a")}, want: true},
-		"other composite":            {login: metav1.ObjectMeta{OwnerReferences: of("a")}, database: metav1.ObjectMeta{OwnerReferences: of("b")}},
-		"removed from the composite": {login: metav1.ObjectMeta{OwnerReferences: of("a"), Annotations: removed}, database: metav1.ObjectMeta{OwnerReferences: of("a")}},
+		"no composite":         {},
+		"deleted PGDatabase":   {database: metav1.ObjectMeta{DeletionTimestamp: &now}, want: true},
+		"deleted, with Retain": {database: metav1.ObjectMeta{DeletionTimestamp: &now}, retain: true},
+		"same composite":       {login: metav1.ObjectMeta{OwnerReferences: of("a")}, database: metav1.ObjectMeta{OwnerReferences: of("a")}, want: true},
+		"other composite":      {login: metav1.ObjectMeta{OwnerReferences: of("a")}, database: metav1.ObjectMeta{OwnerReferences: of("b")}},
+		"removed from the composite": {
+			login: metav1.ObjectMeta{OwnerReferences: of("a"), Annotations: removed}, database: metav1.ObjectMeta{OwnerReferences: of("a")},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := &v1alpha1.PGDatabase{ObjectMeta: tc.database}

@@ -1,187 +1,89 @@
 // Package pglogin reconciles PGLogins: additional login roles of the database of a PGDatabase.
-//
-// Each reconcile gathers the facts, decides what to change, acts, and reports, like package
-// pgdatabase. The password, the Secret of the login check and the ownership of the role follow the
-// same rules as those of an owner role.
+// Package role has the rules that they share with owner roles.
 package pglogin
 
 import (
 	"context"
-	"sync"
-	"time"
+	"fmt"
 
-	xpevent "github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
+	ctrlevent "sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
-	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
-	"github.com/ryuvia/provider-terdut/internal/controller/owner"
-	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/pgdatabase"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
 // Setup starts the controller of PGLogins.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
-	kube := mgr.GetClient()
-	return setup.Managed(mgr, o, kindOf(newConnector(mgr, o)),
-		setup.WatchConfigs(kube, func() resource.ManagedList { return &v1alpha1.PGLoginList{} }, map[string]client.Object{
-			connect.KindProviderConfig:        &v1alpha1.ProviderConfig{},
-			connect.KindClusterProviderConfig: &v1alpha1.ClusterProviderConfig{},
-		}),
-		setup.WatchSecrets(usersOf(kube, index.PGLoginBySecret)),
-		func(b *builder.Builder) {
-			b.Watches(&openbaov1alpha1.BaoSecret{}, handler.EnqueueRequestsFromMapFunc(usersOf(kube, index.PGLoginByBaoSecret)), builder.WithPredicates(pgdatabase.CredentialChanged()))
-			b.Watches(&v1alpha1.PGDatabase{}, handler.EnqueueRequestsFromMapFunc(usersOf(kube, index.PGLoginByDatabase)), builder.WithPredicates(databaseCreated()))
-		},
-	)
+	c, list := &connector{role.NewConnector(mgr, o, v1alpha1.PGLoginGroupVersionKind)}, &v1alpha1.PGLoginList{}
+	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGLogin{}, list, index.PGLoginBySecret, index.PGLoginByBaoSecret), func(b *builder.Builder) {
+		b.Watches(&v1alpha1.PGDatabase{}, c.EnqueueUsers(list, index.PGLoginByDatabase), builder.WithPredicates(predicate.Funcs{UpdateFunc: databaseChanged}))
+	})
 }
 
 // NewReconciler returns the reconciler of PGLogins for tests without a control plane.
 func NewReconciler(mgr ctrl.Manager, o setup.Options) reconcile.Reconciler {
-	return setup.NewReconciler(mgr, o, kindOf(newConnector(mgr, o)))
+	return setup.NewReconciler(mgr, o, kindOf(&connector{role.NewConnector(mgr, o, v1alpha1.PGLoginGroupVersionKind)}))
 }
 
 func kindOf(c *connector) setup.Kind[*v1alpha1.PGLogin] {
 	return setup.Kind[*v1alpha1.PGLogin]{GVK: v1alpha1.PGLoginGroupVersionKind, Object: &v1alpha1.PGLogin{}, List: &v1alpha1.PGLoginList{}, Connector: c}
 }
 
-// databaseCreated selects the creation of a database, and the deletion of a PGDatabase.
-func databaseCreated() predicate.Funcs {
-	return predicate.Funcs{UpdateFunc: func(u event.UpdateEvent) bool {
-		was, ok := u.ObjectOld.(*v1alpha1.PGDatabase)
-		if !ok {
-			return false
-		}
-		is, ok := u.ObjectNew.(*v1alpha1.PGDatabase)
-		return ok && was.GetCondition(v1alpha1.TypeDatabaseReady).Status != is.GetCondition(v1alpha1.TypeDatabaseReady).Status
-	}}
+// databaseChanged reports whether the database of a PGDatabase became ready, or stopped being ready.
+func databaseChanged(u ctrlevent.UpdateEvent) bool {
+	was, is := u.ObjectOld.(*v1alpha1.PGDatabase), u.ObjectNew.(*v1alpha1.PGDatabase)
+	return role.IsTrue(was, v1alpha1.TypeDatabaseReady) != role.IsTrue(is, v1alpha1.TypeDatabaseReady)
 }
 
-// usersOf returns a function that finds the PGLogins that refer to an object, by an index.
-func usersOf(kube client.Reader, field string) handler.MapFunc {
-	return func(ctx context.Context, o client.Object) []reconcile.Request {
-		l := &v1alpha1.PGLoginList{}
-		if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace()), client.MatchingFields{field: o.GetName()}); err != nil {
-			return nil
-		}
-		return setup.Keys(l.GetItems()...)
-	}
-}
-
-type connector struct {
-	postgres     *connect.Postgres
-	kube         client.Client
-	secrets      *connect.Secrets
-	owners       *owner.Resolver
-	logins       *pgdatabase.Logins
-	controlPlane string
-	interval     time.Duration
-	recorder     xpevent.Recorder
-	// verified has the last successful verification of each PGLogin by its UID.
-	verified *sync.Map
-}
-
-func newConnector(mgr ctrl.Manager, o setup.Options) *connector {
-	return &connector{
-		postgres:     o.Postgres,
-		kube:         mgr.GetClient(),
-		secrets:      o.Secrets,
-		owners:       owner.NewResolver(mgr.GetAPIReader()),
-		logins:       pgdatabase.NewLogins(mgr, o),
-		controlPlane: o.ControlPlane,
-		interval:     o.VerifyInterval,
-		recorder:     xpevent.NewAPIRecorder(mgr.GetEventRecorderFor(managed.ControllerName(v1alpha1.PGLoginGroupVersionKind.GroupKind().String()))),
-		verified:     &sync.Map{},
-	}
-}
+type connector struct{ *role.Connector }
 
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGLogin) (managed.TypedExternalClient[*v1alpha1.PGLogin], error) {
-	cfg, instance, err := c.postgres.Connect(ctx, mg)
+	cfg, instance, err := c.Postgres.Connect(ctx, mg)
+	if err != nil && role.Retains(mg) {
+		return connect.Waiting[*v1alpha1.PGLogin](connect.ReasonConfigNotReady, ""), nil
+	}
 	if err != nil {
-		if meta.WasDeleted(mg) && mg.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionRetain {
-			// The role is kept, so the object can go without its provider config.
-			return connect.Waiting[*v1alpha1.PGLogin](connect.ReasonConfigNotReady, ""), nil
-		}
 		return nil, err
 	}
-	if err := setup.SetExternalName(ctx, c.kube, mg, mg.Spec.ForProvider.Role); err != nil {
-		return nil, err
+	p, db := mg.Spec.ForProvider, &v1alpha1.PGDatabase{}
+	// Without the PGDatabase, nothing in its database can change, so any valid name will do.
+	names := postgresql.Names{Database: p.Role, Role: p.Role}
+	e := &external{Client: &role.Client{Connector: c.Connector, Config: cfg, Server: instance, Names: names}, instance: instance}
+	switch err := c.Kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.DatabaseRef.Name}, db); {
+	case kerrors.IsNotFound(err):
+	case err != nil:
+		return nil, fmt.Errorf("cannot get PGDatabase %q: %w", p.DatabaseRef.Name, err)
+	case ptr.Equal(db.GetProviderConfigReference(), mg.GetProviderConfigReference()):
+		e.database, e.Names.Database = db, role.NamesOf(db).Database
+	default:
+		e.otherConfig = true
 	}
-	return &external{connector: c, cfg: cfg, instance: instance}, nil
+	return e, setup.SetExternalName(ctx, c.Kube, mg, p.Role)
 }
 
 // external is the external client for one reconcile.
 type external struct {
-	*connector
+	*role.Client
 
-	cfg      *connect.PostgresConfig
 	instance *postgresql.Instance
+	// database is nil if the PGDatabase does not exist, or if otherConfig is true: its credential
+	// would be for another server.
+	database    *v1alpha1.PGDatabase
+	otherConfig bool
 	// facts are those of the last Observe.
-	facts *facts
+	facts *role.Facts
 	// applied is true if this reconcile has applied the whole spec.
 	applied bool
 }
-
-func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalObservation, error) {
-	if meta.WasDeleted(mg) {
-		return e.observeDeleted(ctx, mg)
-	}
-	f, err := e.gather(ctx, mg)
-	if err != nil {
-		return e.observeError(mg, err)
-	}
-	e.facts = f
-	p := decide(mg, f)
-	if p.verify {
-		if f.verification, err = e.verify(ctx, mg, f); err != nil {
-			return e.observeError(mg, err)
-		}
-		p = decide(mg, f)
-	}
-	if !p.exists || !p.upToDate {
-		// A restored copy of the cluster must not change anything.
-		if err := e.instance.CheckCopy(ctx); postgresql.IsRestoredCopy(err) {
-			p = stopped(v1alpha1.ReasonRestoredCopy, err.Error())
-		} else if err != nil {
-			return e.observeError(mg, err)
-		}
-	}
-	e.report(mg, f, p)
-	o := managed.ExternalObservation{ResourceExists: p.exists, ResourceUpToDate: p.upToDate, Diff: p.diff}
-	if f.database != nil {
-		o.ConnectionDetails = f.login.ConnectionDetails(f.database.Status.AtProvider.Consumer, mg.Spec.ForProvider.Role)
-	}
-	return o, nil
-}
-
-func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.act(ctx, mg, e.facts)
-}
-
-// Update also observes the result, so that Ready is correct without another reconcile.
-func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
-	if err := e.act(ctx, mg, e.facts); err != nil {
-		return managed.ExternalUpdate{}, err
-	}
-	o, err := e.Observe(ctx, mg)
-	if err == nil && !o.ResourceUpToDate {
-		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "it still differs after an update: "+o.Diff))
-	}
-	return managed.ExternalUpdate{}, err
-}
-
-// Disconnect does nothing, because the connections are shared.
-func (e *external) Disconnect(context.Context) error { return nil }

@@ -23,7 +23,8 @@ var (
 	descSize        = prometheus.NewDesc("terdut_database_size_bytes", "Size of the database on disk.", labels, nil)
 	descConnections = prometheus.NewDesc("terdut_database_connections", "Connections in use, of those that the limit applies to.", labels, nil)
 	descLimit       = prometheus.NewDesc("terdut_database_connection_limit", "Limit of the database or its owner, whichever is reached first.", labels, nil)
-	descCreated     = prometheus.NewDesc("terdut_database_credential_created_seconds", "When the password of the owner was generated, in seconds since 1970.", labels, nil)
+	descCreated     = prometheus.NewDesc("terdut_database_credential_created_seconds",
+		"When the password of the owner was generated, in seconds since 1970.", labels, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -74,7 +75,7 @@ func (c *collector) Collect(m chan<- prometheus.Metric) {
 	}
 }
 
-// nameOf returns the name of the Tenant that a PGDatabase belongs to.
+// nameOf returns the name of the composite that a PGDatabase belongs to.
 func nameOf(db *v1alpha1.PGDatabase) string {
 	if name := owner.KnownAs(db); name != "" {
 		return name

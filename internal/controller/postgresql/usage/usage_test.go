@@ -110,7 +110,8 @@ func TestMeter(t *testing.T) {
 	legacy := map[string]float64{"terdut_database_connections shop/PGDatabase/legacy": 1, "terdut_database_size_bytes shop/PGDatabase/legacy": 8 * mebibyte}
 	both := func(connections float64) map[string]float64 {
 		return map[string]float64{
-			"terdut_database_connections shop/orders": connections, "terdut_database_connection_limit shop/orders": 50, "terdut_database_size_bytes shop/orders": 8 * mebibyte,
+			"terdut_database_connections shop/orders": connections, "terdut_database_connection_limit shop/orders": 50,
+			"terdut_database_size_bytes shop/orders":                 8 * mebibyte,
 			"terdut_database_credential_created_seconds shop/orders": 1767323045,
 			"terdut_database_connections shop/PGDatabase/legacy":     1, "terdut_database_size_bytes shop/PGDatabase/legacy": 8 * mebibyte,
 		}
@@ -148,16 +149,18 @@ func TestReport(t *testing.T) {
 		usage   Usage
 		want    *v1alpha1.UsageObservation
 	}{
-		"new database":                {nil, Usage{Size: 8 * mebibyte, Connections: 2, ConnectionLimit: 50}, nil},
-		"first data":                  {nil, Usage{Size: 100*mebibyte + 1, Connections: 2, ConnectionLimit: 50}, reported("101Mi", 2, 50)},
-		"first connections":           {nil, Usage{Size: 8 * mebibyte, Connections: 10, ConnectionLimit: 50}, reported("8Mi", 10, 50)},
-		"some growth":                 {reported("900Mi", 10, 50), Usage{Size: 1000 * mebibyte, Connections: 15, ConnectionLimit: 50}, reported("900Mi", 10, 50)},
-		"much growth":                 {reported("900Mi", 10, 50), Usage{Size: 1080 * mebibyte, Connections: 15, ConnectionLimit: 50}, reported("1080Mi", 15, 50)},
-		"some growth of a large one":  {reported("50Gi", 10, 50), Usage{Size: 59 * gibibyte, Connections: 10, ConnectionLimit: 50}, reported("50Gi", 10, 50)},
-		"much growth of a large one":  {reported("50Gi", 10, 50), Usage{Size: 60*gibibyte + 1, Connections: 10, ConnectionLimit: 50}, reported("61Gi", 10, 50)},
-		"deleted data":                {reported("50Gi", 10, 50), Usage{Size: 8 * mebibyte, Connections: 10, ConnectionLimit: 50}, reported("8Mi", 10, 50)},
-		"more connections":            {reported("900Mi", 10, 50), Usage{Size: 900 * mebibyte, Connections: 20, ConnectionLimit: 50}, reported("900Mi", 20, 50)},
-		"some of a high limit":        {reported("900Mi", 10, 1000), Usage{Size: 900 * mebibyte, Connections: 200, ConnectionLimit: 1000}, reported("900Mi", 10, 1000)},
+		"new database":               {nil, Usage{Size: 8 * mebibyte, Connections: 2, ConnectionLimit: 50}, nil},
+		"first data":                 {nil, Usage{Size: 100*mebibyte + 1, Connections: 2, ConnectionLimit: 50}, reported("101Mi", 2, 50)},
+		"first connections":          {nil, Usage{Size: 8 * mebibyte, Connections: 10, ConnectionLimit: 50}, reported("8Mi", 10, 50)},
+		"some growth":                {reported("900Mi", 10, 50), Usage{Size: 1000 * mebibyte, Connections: 15, ConnectionLimit: 50}, reported("900Mi", 10, 50)},
+		"much growth":                {reported("900Mi", 10, 50), Usage{Size: 1080 * mebibyte, Connections: 15, ConnectionLimit: 50}, reported("1080Mi", 15, 50)},
+		"some growth of a large one": {reported("50Gi", 10, 50), Usage{Size: 59 * gibibyte, Connections: 10, ConnectionLimit: 50}, reported("50Gi", 10, 50)},
+		"much growth of a large one": {reported("50Gi", 10, 50), Usage{Size: 60*gibibyte + 1, Connections: 10, ConnectionLimit: 50}, reported("61Gi", 10, 50)},
+		"deleted data":               {reported("50Gi", 10, 50), Usage{Size: 8 * mebibyte, Connections: 10, ConnectionLimit: 50}, reported("8Mi", 10, 50)},
+		"more connections":           {reported("900Mi", 10, 50), Usage{Size: 900 * mebibyte, Connections: 20, ConnectionLimit: 50}, reported("900Mi", 20, 50)},
+		"some of a high limit": {
+			reported("900Mi", 10, 1000), Usage{Size: 900 * mebibyte, Connections: 200, ConnectionLimit: 1000}, reported("900Mi", 10, 1000),
+		},
 		"another limit":               {reported("900Mi", 10, 50), Usage{Size: 900 * mebibyte, Connections: 11, ConnectionLimit: 60}, reported("900Mi", 11, 60)},
 		"size not measured after all": {reported("900Mi", 10, 50), Usage{Connections: 11, ConnectionLimit: 50}, reported("900Mi", 10, 50)},
 	} {

@@ -29,6 +29,7 @@ spec:
     template: template0
     connectionLimit: -1
     deletionPolicy: Retain
+    restrictNames: true
     terminateConnections: true
     loginCheck:
       secretRef:

@@ -25,6 +25,7 @@ spec:
           key: password
           name: payments-2d0815dc03
       secondLogin: {name: shop_orders_3a58c7cb78, usernameKey: username, overlap: 24h0m0s}
+    restrictNames: true
     terminateConnections: true
   providerConfigRef:
     kind: ClusterProviderConfig

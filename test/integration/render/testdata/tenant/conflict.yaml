@@ -104,6 +104,7 @@ spec:
         name: shop_orders_3a58c7cb78
         overlap: 24h0m0s
         usernameKey: username
+    restrictNames: true
     terminateConnections: true
   providerConfigRef:
     kind: ClusterProviderConfig

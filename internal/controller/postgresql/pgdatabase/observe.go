@@ -1,0 +1,272 @@
+package pgdatabase
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"k8s.io/utils/ptr"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/connect"
+	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
+	if meta.WasDeleted(mg) {
+		return e.observeDeleted(ctx, mg)
+	}
+	f, err := e.gather(ctx, mg)
+	e.facts = f
+	e.reportFacts(mg, f)
+	if err != nil {
+		return e.observeError(mg, err)
+	}
+	if onlyObserves(mg) {
+		return e.reportPlan(mg, f, decide(mg, f, e.Config)), nil
+	}
+	p, err := e.Complete(ctx, mg, &f.Facts,
+		func() *role.Plan { return decide(mg, f, e.Config) },
+		func(v *role.Verification) error { return e.verify(ctx, mg, f, v) })
+	if err != nil {
+		if p.Verify {
+			e.reportPlan(mg, f, p) // The preflight checks have passed.
+		}
+		return e.observeError(mg, err)
+	}
+	return e.reportPlan(mg, f, p), nil
+}
+
+func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.ExternalObservation, error) {
+	if !role.StaysReady(mg, err) {
+		return managed.ExternalObservation{}, e.fail(mg, err)
+	}
+	setup.Mark(mg, delayed(group.ReasonOf(err), err.Error()))
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true, ConnectionDetails: e.connectionDetails(mg)}, nil
+}
+
+// facts are all data that decide needs.
+type facts struct {
+	role.Facts
+
+	// consumer is the address for applications.
+	consumer v1alpha1.ConsumerObservation
+	// secretConflict is set if the login check names the Secret of another composite.
+	secretConflict error
+
+	// The other facts are only read before the creation.
+	namespaceDenied  bool
+	quotaExceeded    error
+	templateSessions int
+	available        map[string]postgresql.AvailableExtension
+}
+
+// gather reads the facts, and returns those that it has read before an error. If the database
+// belongs to another owner, it stops there.
+func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase) (f *facts, err error) {
+	f = &facts{consumer: e.consumer(ctx, mg)}
+	if f.Blocked, err = e.resolveName(ctx, mg); f.Blocked != nil || err != nil {
+		return f, err
+	}
+	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil || onlyObserves(mg) {
+		return f, err
+	}
+	if f.Reservation, err = e.Reservation(ctx, mg, f.Server); err != nil {
+		return f, err
+	}
+	if err := f.Server.Preflight(f.Reservation); err != nil {
+		f.Blocked = e.Explain(ctx, mg, f.Reservation, err)
+		return f, nil
+	}
+	if !created(f.Server) {
+		if err := e.gatherForCreation(ctx, mg, f); err != nil {
+			return f, err
+		}
+	}
+	if f.secretConflict, err = e.SecretConflict(ctx, mg); err != nil {
+		return f, err
+	}
+	proven := map[string]string{}
+	for _, r := range []*postgresql.Facts{f.Server.Second, f.Server} {
+		if r != nil && r.RoleRow != nil {
+			proven[r.RoleRow.CredentialVersion] = r.RoleRow.Name
+		}
+	}
+	f.Credential, err = e.Credential(ctx, mg, proven)
+	return f, err
+}
+
+func (e *external) gatherForCreation(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
+	if f.Server.WouldCreate(postgresql.KindDatabase, f.Reservation) {
+		allowed, err := connect.Allows(ctx, e.Kube, e.Config.AllowedNamespaces, mg.GetNamespace())
+		if err != nil {
+			return err
+		}
+		if err = e.instance.CheckQuota(ctx, f.Reservation); err != nil && !errors.Is(err, postgresql.ErrQuotaExceeded) {
+			return err
+		}
+		f.namespaceDenied, f.quotaExceeded = !allowed, err
+	}
+	// PostgreSQL allows no sessions in template0.
+	if t := mg.Spec.ForProvider.Template; f.Server.Database == nil && t != "" && t != "template0" {
+		f.templateSessions, err = e.instance.Sessions(ctx, t)
+	}
+	if specs := extensionSpecs(mg); err == nil && len(specs) > 0 {
+		f.available, err = e.instance.AvailableExtensions(ctx, specs)
+	}
+	return err
+}
+
+// consumer returns the address for applications. By default it is the address that the provider uses.
+func (e *external) consumer(ctx context.Context, mg *v1alpha1.PGDatabase) v1alpha1.ConsumerObservation {
+	s := e.Config.Server
+	c := v1alpha1.ConsumerObservation{Host: s.Host, HostAddr: ptr.Deref(s.HostAddr, ""), Port: s.Port, SSLMode: s.SSLMode}
+	var err error
+	if c.CABundle, err = e.Postgres.CABundle(ctx, e.Config); err != nil {
+		// Applications keep the current bundle while its Secret cannot be read.
+		c.CABundle = mg.Status.AtProvider.Consumer.CABundle
+	}
+	if to := s.Consumer; to != nil {
+		if to.Host != nil {
+			c.Host, c.HostAddr = *to.Host, "" // HostAddr is the address of the other host.
+		}
+		c.HostAddr = ptr.Deref(to.HostAddr, c.HostAddr)
+		c.Port = ptr.Deref(to.Port, c.Port)
+		c.CABundle = ptr.Deref(to.CABundle, c.CABundle)
+	}
+	return c
+}
+
+// resolveName sets the name of the database, and the external name if it is missing. The database
+// that is registered for an object cannot change, so a changed external name blocks the object. An
+// object that only observes can change to another database.
+func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (blocker, err error) {
+	e.Names = role.NamesOf(mg)
+	if mg.Spec.ForProvider.Database == nil && !onlyObserves(mg) {
+		registered, err := e.instance.DatabasesOf(ctx, e.ControlPlane, string(mg.GetUID()))
+		if err != nil {
+			return nil, err
+		}
+		if len(registered) > 0 && !slices.Contains(registered, e.Names.Database) {
+			e.Names.Database = registered[0]
+			if name := meta.GetExternalName(mg); len(registered) > 1 || name != "" && !meta.WasDeleted(mg) {
+				return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
+					"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
+			}
+		}
+	}
+	return nil, setup.SetExternalName(ctx, e.Kube, mg, e.Names.Database)
+}
+
+// verify proves the password and compares the extensions, in one session if possible.
+func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts, v *role.Verification) (err error) {
+	var installed map[string]postgresql.Extension
+	if f.Credential.Issued() {
+		user := postgresql.Credential{Username: f.Credential.Login}
+		if user.Password, err = f.Credential.Read(ctx); err != nil {
+			return err
+		}
+		installed, err = e.instance.LogIn(ctx, user, e.Names.Database)
+		if v.PasswordRejected = errors.Is(err, postgresql.ErrPasswordRejected); v.PasswordRejected {
+			return nil
+		}
+	}
+	specs := extensionSpecs(mg)
+	if err == nil && installed == nil && len(specs) > 0 {
+		// There is no password, or the role has no free connection.
+		installed, err = e.instance.Extensions(ctx, e.Names.Database)
+	}
+	for _, s := range specs {
+		if x, ok := installed[s.Name]; ok {
+			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})
+		}
+	}
+	differ := slices.DeleteFunc(specs, func(s postgresql.ExtensionSpec) bool { return installed[s.Name].Satisfies(s) })
+	if err != nil || len(differ) == 0 {
+		return err
+	}
+	available, err := e.instance.AvailableExtensions(ctx, differ)
+	for _, s := range differ {
+		// The server's list does not show which updates are possible, but a failed update does.
+		if why := cmp.Or(e.extensionError, unavailable(s, available)); why != nil {
+			v.Unavailable = cmp.Or(v.Unavailable, why)
+		} else {
+			v.Drift = append(v.Drift, "extension "+s.Name)
+		}
+	}
+	return err
+}
+
+// reportFacts writes the facts into the status.
+func (e *external) reportFacts(mg *v1alpha1.PGDatabase, f *facts) {
+	o := &mg.Status.AtProvider
+	o.Consumer, o.DeletionPolicy = f.consumer, mg.Spec.ForProvider.DeletionPolicy
+	if u, ok := e.usage(mg.GetUID()); ok {
+		o.Usage = u.Report(o.Usage)
+	}
+	if f.Server != nil {
+		e.reportServer(mg, f.Server)
+	}
+	if o.Login == "" && f.Reservation.Second != "" && f.Blocked == nil {
+		o.Login = lastLogin(f.Reservation.Names, f.Server)
+	}
+}
+
+func (e *external) reportServer(mg *v1alpha1.PGDatabase, f *postgresql.Facts) {
+	o := &mg.Status.AtProvider
+	o.ServerVersion, o.ServerIdentity = f.Server.VersionString(), f.Server.Identity
+	o.Owner, o.Encoding, o.Locale = "", "", ""
+	if d := f.Database; d != nil {
+		o.Owner, o.Encoding, o.Locale = d.Owner, d.Encoding, d.Collate
+		// The OID stays if the database is lost, and shows that this object had one. The database of
+		// another owner must not set it.
+		if r := f.DatabaseRow; r != nil && r.Owner.Holder == string(mg.GetUID()) || onlyObserves(mg) {
+			o.DatabaseOID = int64(d.OID)
+		}
+	}
+	o.Registry = v1alpha1.RegistryObservation{}
+	if r := f.DatabaseRow; r != nil {
+		o.Registry.RecordedOwner = commonv1alpha1.RecordedOwner{
+			Namespace: r.Owner.Namespace, Name: r.Owner.Name, UID: r.Owner.UID, OtherCluster: r.Owner.ControlPlane != e.ControlPlane,
+		}
+		o.Registry.Retained = r.State == postgresql.StateRetained
+	}
+}
+
+// lastLogin returns the role that last logged in with a new password, so that an adopted database
+// keeps its user name.
+func lastLogin(n postgresql.Names, f *postgresql.Facts) string {
+	works := func(f *postgresql.Facts) bool { return f.Role != nil && f.Role.Login && f.RoleRow != nil }
+	if !works(f.Second) || works(f) && f.RoleRow.CredentialTime.After(f.Second.RoleRow.CredentialTime) {
+		return n.Role
+	}
+	return n.Second
+}
+
+// reportPlan writes the conditions and the result of the verification, and returns the observation.
+func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *role.Plan) managed.ExternalObservation {
+	observation, o := e.Report(mg, &f.Facts, p), &mg.Status.AtProvider
+	if v := f.Verification; v != nil && !v.PasswordRejected {
+		o.Extensions, o.Login = v.Extensions, cmp.Or(f.Credential.Login, o.Login)
+	}
+	if f.Credential != nil && f.Credential.Issued() {
+		o.PreviousLogin = f.PreviousLogin(mg)
+	}
+	if p.Blocked {
+		e.Forget(mg)
+	} else {
+		observation.ConnectionDetails = e.connectionDetails(mg)
+	}
+	return observation
+}
+
+func (e *external) connectionDetails(mg *v1alpha1.PGDatabase) managed.ConnectionDetails {
+	return e.ConnectionDetails(mg.Status.AtProvider.Consumer, cmp.Or(mg.Status.AtProvider.Login, e.Names.Role))
+}

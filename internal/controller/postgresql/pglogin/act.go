@@ -1,0 +1,112 @@
+package pglogin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/connect"
+	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalCreation, error) {
+	return managed.ExternalCreation{}, fail(mg, e.act(ctx, mg, e.facts))
+}
+
+func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
+	if err := e.act(ctx, mg, e.facts); err != nil {
+		return managed.ExternalUpdate{}, fail(mg, err)
+	}
+	e.applied = true
+	return managed.ExternalUpdate{}, role.ObserveAgain(ctx, mg, e.Observe)
+}
+
+// act creates or changes the role and its privileges. The client checks the owner of the role, and
+// changes only what differs.
+func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) error {
+	e.Forget(mg)
+	databaseOwner, err := e.ownerCredential(ctx)
+	if err != nil {
+		return err
+	}
+	spec := loginSpec(mg, f)
+	if v := f.Verification; v != nil && v.PasswordRejected {
+		spec.Password, err = f.Credential.ReadCurrent(ctx)
+	} else {
+		spec.Password, err = f.InitialPassword(ctx, e.Names.Role)
+	}
+	if err != nil {
+		return err
+	}
+	return e.instance.EnsureLogin(ctx, f.Reservation, spec, databaseOwner)
+}
+
+// ownerCredential returns the current credential of the PGDatabase.
+func (e *external) ownerCredential(ctx context.Context) (postgresql.Credential, error) {
+	c, err := e.Credential(ctx, e.database, nil)
+	if err != nil {
+		return postgresql.Credential{}, err
+	}
+	password, err := c.Read(ctx)
+	return postgresql.Credential{Username: c.Login, Password: password}, err
+}
+
+// Delete revokes the access of the login and drops its role. If the database is dropped, too,
+// the role is dropped after that, because then it has no privileges any more.
+func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalDelete, error) {
+	r, err := e.Held(ctx, mg)
+	if r == nil {
+		return managed.ExternalDelete{}, err
+	}
+	db, how := e.database, postgresql.Revocation{EndSessions: true}
+	waits := db != nil && droppedWith(mg, db)
+	if db != nil && !waits {
+		how.Owner, err = e.ownerCredential(ctx) // The login and its sessions also end without it.
+	}
+	err = cmp.Or(e.instance.Revoke(ctx, *r, how), err)
+	noOwner := errors.Is(err, postgresql.ErrLoginRejected) || group.ReasonOf(err) == v1alpha1.ReasonCredentialNotReady
+	switch {
+	case errors.Is(err, postgresql.ErrRestoredCopy):
+		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
+	case err != nil && !noOwner && !errors.Is(err, postgresql.ErrNotFound):
+		return managed.ExternalDelete{}, fail(mg, err)
+	case noOwner && db != nil && role.IsTrue(db, xpv2.TypeSynced) && role.IsTrue(db, v1alpha1.TypeRoleReady):
+		// The owner role could log in so far: a rotation is not complete, or OpenBao does not answer.
+		// Otherwise, the deletion does not wait, and the role stays without LOGIN.
+		message := fmt.Sprintf("waiting for the new password of the owner of PGDatabase %q", db.GetName())
+		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message))
+	case waits:
+		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonInUse, fmt.Sprintf("waiting for the deletion of PGDatabase %q", db.GetName())))
+	default:
+		return managed.ExternalDelete{}, fail(mg, e.Drop(ctx, mg, *r))
+	}
+	return managed.ExternalDelete{}, nil
+}
+
+// droppedWith reports whether the database of a login that is being deleted is dropped, too. A composite
+// that is deleted can delete its PGDatabase after the login and the credential of the owner.
+func droppedWith(mg *v1alpha1.PGLogin, db *v1alpha1.PGDatabase) bool {
+	of, with := metav1.GetControllerOf(mg), metav1.GetControllerOf(db)
+	together := of != nil && with != nil && of.UID == with.UID && mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] == ""
+	return db.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete && (meta.WasDeleted(db) || together)
+}
+
+// fail adds the reason to an error, and sets it as the reason of RoleReady.
+func fail(mg *v1alpha1.PGLogin, err error) error {
+	if err != nil {
+		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, group.ReasonOf(err), err.Error()))
+	}
+	return connect.WithReason(err, group.ReasonOf(err))
+}

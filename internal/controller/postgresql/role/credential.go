@@ -1,0 +1,230 @@
+package role
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/baosecret"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// defaultOverlap is the default of secondLogin.overlap.
+const defaultOverlap = 24 * time.Hour
+
+var errPasswordChanged = Errorf(v1alpha1.ReasonCredentialNotReady, "the password has just changed: retrying")
+
+// A Credential is one version of a role's password. The password is only read when it is needed.
+type Credential struct {
+	// Missing says why there is no password. The other fields are empty then.
+	Missing error
+	Version v1alpha1.CredentialVersion
+	// Login is the role that the password is for.
+	Login string
+	// Get returns the password and, if there is a second login, the user name of the same version.
+	Get func(context.Context) ([]string, error)
+	// CheckCurrent fails if the source has a later version. It is nil if Get checks that.
+	CheckCurrent func(context.Context) error
+
+	values []string // The result of Get.
+}
+
+func missing(format string, args ...any) *Credential {
+	return &Credential{Missing: Errorf(v1alpha1.ReasonCredentialNotReady, format, args...)}
+}
+
+// Issued reports whether the source has a password.
+func (c *Credential) Issued() bool { return c.Missing == nil }
+
+// Read returns the password. An empty or blank one is an error, so that no role gets it.
+func (c *Credential) Read(ctx context.Context) (password string, err error) {
+	if !c.Issued() {
+		return "", c.Missing
+	}
+	if c.values == nil {
+		if c.values, err = c.Get(ctx); err != nil {
+			return "", err
+		}
+	}
+	if strings.TrimSpace(c.values[0]) == "" {
+		return "", Errorf(v1alpha1.ReasonCredentialNotReady, "the password is empty or blank: the role keeps its current password")
+	}
+	return c.values[0], nil
+}
+
+// ReadCurrent is like Read, for a password that replaces another one or ends its login. It fails if
+// the version in the cache is not the current one, for example shortly after a start. Otherwise, an
+// earlier password could replace the one that applications use.
+func (c *Credential) ReadCurrent(ctx context.Context) (string, error) {
+	if c.CheckCurrent != nil {
+		if err := c.CheckCurrent(ctx); err != nil {
+			return "", err
+		}
+	}
+	return c.Read(ctx)
+}
+
+// Credential returns the current credential of an object. A missing source is not an error. proven
+// has the role of each version ID that has logged in before, and that need not be read again.
+func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[string]string) (*Credential, error) {
+	s := specOf(mg)
+	source, ref, inSecret := c.fromBaoSecret, s.PasswordFrom.BaoSecretRef, s.PasswordFrom.SecretKeyRef != nil
+	if inSecret {
+		source, ref = c.fromSecret, s.PasswordFrom.SecretKeyRef
+	}
+	keys := []string{ref.Key}
+	if s.SecondLogin != nil {
+		keys = append(keys, s.SecondLogin.UsernameKey)
+	}
+	cred, err := source(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: ref.Name}, keys...)
+	if err != nil || !cred.Issued() {
+		return cred, err
+	}
+	login, known := proven[cred.Version.ID]
+	if cred.Login = cmp.Or(login, s.Name); known || s.SecondLogin == nil && !inSecret {
+		return cred, nil
+	}
+
+	_, err = cred.Read(ctx)
+	if inSecret && connect.ReasonOf(err, "") == v1alpha1.ReasonCredentialNotReady {
+		return &Credential{Missing: err}, nil // The next change of the Secret triggers a reconcile.
+	}
+	if err != nil || s.SecondLogin == nil {
+		return cred, err
+	}
+	if cred.Login = cred.values[1]; cred.Login != s.Name && cred.Login != s.SecondLogin.Name {
+		return missing("the user name that belongs to the password must be %q or %q: the roles keep their passwords", s.Name, s.SecondLogin.Name), nil
+	}
+	return cred, nil
+}
+
+func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
+	version, err := c.Secrets.Version(ctx, name)
+	if err != nil || version == "" {
+		return missing("Secret %q does not exist: create it with key %q", name.Name, keys[0]), err
+	}
+	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: func(ctx context.Context) ([]string, error) {
+		v, current, err := c.Secrets.Read(ctx, name, keys...)
+		if _, ok := errors.AsType[*connect.MissingSecretError](err); ok {
+			return nil, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
+		}
+		if err == nil && current != version {
+			return nil, errPasswordChanged // The Secret can have the password of the other login now.
+		}
+		return v, err
+	}}, nil
+}
+
+func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
+	s := &openbaov1alpha1.BaoSecret{}
+	if err := c.Kube.Get(ctx, name, s); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("cannot get BaoSecret %q: %w", name.Name, err)
+	}
+	if s.Status.AtProvider.Version == 0 || !IsTrue(s, xpv2.TypeReady) {
+		// One message for all steps of its creation avoids writes of the status.
+		return missing("BaoSecret %q does not exist yet or is not Ready", name.Name), nil
+	}
+	return &Credential{
+		Version: versionOf(s),
+		Get: func(ctx context.Context) ([]string, error) {
+			v, err := baosecret.Read(ctx, c.OpenBao, s, keys...)
+			return v, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
+		},
+		CheckCurrent: func(ctx context.Context) error {
+			current := &openbaov1alpha1.BaoSecret{}
+			if err := c.Live.Get(ctx, name, current); err != nil {
+				return fmt.Errorf("cannot get BaoSecret %q: %w", name.Name, err)
+			}
+			if versionOf(current).ID != versionOf(s).ID {
+				return errPasswordChanged
+			}
+			return nil
+		},
+	}, nil
+}
+
+func versionOf(s *openbaov1alpha1.BaoSecret) v1alpha1.CredentialVersion {
+	v := s.Status.AtProvider.KVVersion
+	return v1alpha1.CredentialVersion{KV: v, ID: fmt.Sprintf("openbao/%s/%d/%d", s.GetUID(), cmp.Or(v.CreatedTime, &metav1.Time{}).Unix(), v.Version)}
+}
+
+// Role returns the reservation and the facts of the object's role, or of its second login.
+func (f *Facts) Role(name string) (postgresql.Reservation, *postgresql.Facts) {
+	if name != "" && name == f.Reservation.Second {
+		return f.Reservation.SecondLogin(), f.Server.Second
+	}
+	return f.Reservation, f.Server
+}
+
+// RoleSpec returns the desired state of a role, without a password. Of two alternating roles, only
+// that of the current credential gets LOGIN.
+func (f *Facts) RoleSpec(mg setup.Object, name string) postgresql.RoleSpec {
+	s := postgresql.RoleSpec{ConnectionLimit: Limit(specOf(mg).ConnectionLimit), KeepLogin: f.Reservation.Second != "" && name != f.Credential.Login}
+	if name != f.Reservation.Role {
+		s.ActsAs = f.Reservation.Role
+	}
+	return s
+}
+
+// InitialPassword returns the password for a new role, and for one that can log in again, because its
+// earlier password must not work. Other roles keep their password until the server rejects it.
+func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error) {
+	switch _, server := f.Role(name); {
+	case server.Role == nil:
+		return f.Credential.Read(ctx)
+	case name == f.Credential.Login && (!server.Role.Login || server.Role.ValidUntil != nil):
+		return f.Credential.ReadCurrent(ctx)
+	}
+	return "", nil
+}
+
+// PreviousLogin returns the login of the superseded credential, or nil if there is none with LOGIN.
+// The overlap begins when the current credential is delivered. It does not depend on sessions: an
+// application may have no open connection, and still know only the previous credential.
+func (f *Facts) PreviousLogin(mg setup.Object) *v1alpha1.PreviousLogin {
+	s, p := specOf(mg), &v1alpha1.PreviousLogin{Name: f.Reservation.Second}
+	if p.Name == "" || !f.Credential.Issued() {
+		return nil
+	}
+	if p.Name == f.Credential.Login {
+		p.Name = f.Reservation.Role
+	}
+	_, server := f.Role(p.Name)
+	if server.Role == nil || !server.Role.Login {
+		return nil
+	}
+	// The time is about the current credential only if the status has its version.
+	if delivered := *s.verifiedTime; delivered != nil && s.credentialVersion.ID == f.Credential.Version.ID && IsTrue(mg, v1alpha1.TypeLoginVerified) {
+		overlap := ptr.Deref(s.SecondLogin.Overlap, metav1.Duration{Duration: defaultOverlap})
+		p.ValidUntil = ptr.To(metav1.NewTime(delivered.Add(overlap.Duration)))
+	}
+	// An object that retained the database has left its deadline on the server.
+	if end := server.Role.ValidUntil; end != nil && (p.ValidUntil == nil || end.Before(p.ValidUntil.Time)) {
+		p.ValidUntil = ptr.To(metav1.NewTime(*end).Rfc3339Copy())
+	}
+	return p
+}
+
+// ExpiredLogin returns the name of the previous login if it must be revoked now, by the clock of the
+// server. The delivery of the current credential must have been verified.
+func (f *Facts) ExpiredLogin(mg setup.Object) string {
+	p, v := f.PreviousLogin(mg), f.Verification
+	if v == nil || v.LoginCheck.Reason != v1alpha1.ReasonPassed || p == nil || p.ValidUntil == nil || f.Server.Time.Before(p.ValidUntil.Time) {
+		return ""
+	}
+	return p.Name
+}

@@ -1,0 +1,70 @@
+package role
+
+import (
+	"context"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// reasonRoleKept is the reason of the event for a role that could not be dropped.
+const reasonRoleKept event.Reason = "RoleKept"
+
+// Retains reports whether the object is being deleted and keeps its external resource. That needs
+// neither the provider config nor the server.
+func Retains(mg setup.Object) bool {
+	return meta.WasDeleted(mg) && specOf(mg).deletionPolicy != commonv1alpha1.DeletionDelete
+}
+
+// MustDrop reports whether a deleted object has something to drop. held returns its reservation, like
+// Held. If the policy keeps the external resource, MustDrop calls retain instead.
+func (c *Client) MustDrop(ctx context.Context, mg setup.Object,
+	held func() (*postgresql.Reservation, error), retain func(context.Context, postgresql.Reservation) error,
+) (bool, error) {
+	var r *postgresql.Reservation
+	// If the composite still needs this object, Crossplane creates it again, and it finds its roles.
+	alive, err := c.Owners.Alive(ctx, mg)
+	if err == nil && !alive {
+		r, err = held()
+	}
+	if !Retains(mg) && (r != nil || err != nil) {
+		return r != nil, err
+	}
+	if r != nil {
+		_ = retain(ctx, *r) // Best effort: the external resource stays in any case.
+	}
+	return false, nil
+}
+
+// Held returns the reservation for the registry rows that the object holds, or nil if there are none.
+func (c *Client) Held(ctx context.Context, mg setup.Object) (*postgresql.Reservation, error) {
+	f, err := c.Server.Observe(ctx, c.Names)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range []*postgresql.RegistryRow{f.RoleRow, f.DatabaseRow} {
+		if c.Holds(mg, row) && row.State != postgresql.StateRetained {
+			return &postgresql.Reservation{Names: c.Names, Owner: row.Owner}, nil
+		}
+	}
+	return nil, nil
+}
+
+// Holds reports whether the object last acted for the owner in a registry row. Only that proves that
+// the row belongs to it: the owner may not exist any more, and users can write any owner reference.
+func (c *Connector) Holds(mg setup.Object, row *postgresql.RegistryRow) bool {
+	return row != nil && row.Owner.ControlPlane == c.ControlPlane && row.Owner.Holder == string(mg.GetUID())
+}
+
+// Drop drops a role, or sends an event if the role must stay.
+func (c *Client) Drop(ctx context.Context, mg setup.Object, r postgresql.Reservation) error {
+	kept, err := c.Server.DropRole(ctx, r)
+	if err == nil && kept != nil {
+		c.Recorder.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonRoleKept, Message: kept.String()})
+	}
+	return err
+}

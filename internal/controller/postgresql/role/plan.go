@@ -1,0 +1,188 @@
+package role
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/connect"
+	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// A Plan says whether an external resource exists and is up to date. If not, the controller runs all
+// its steps: each of them changes only what differs.
+type Plan struct {
+	Exists, UpToDate bool
+	// Blocked is true if nothing can change until a user or another object changes something.
+	Blocked bool
+	// Diff names what differs.
+	Diff []string
+	// Verify is true if the decision needs a Verification. That needs sessions, so it is only
+	// requested if nothing else has to change.
+	Verify bool
+	// Conditions and Warnings are the new conditions. Only warnings send events.
+	Conditions, Warnings []xpv2.Condition
+}
+
+// Blocked returns the plan that changes nothing, because a step has an error that a retry cannot fix.
+func Blocked(step xpv2.ConditionType, err error) *Plan {
+	c := Failed(step, group.ReasonOf(err), err.Error())
+	p := &Plan{Exists: true, UpToDate: true, Blocked: true, Conditions: []xpv2.Condition{setup.NotReady(c.Reason, c.Message)}}
+	// These two are normal during the creation.
+	p.add(c, c.Reason != v1alpha1.ReasonDatabaseNotReady && c.Reason != v1alpha1.ReasonCredentialNotReady)
+	return p
+}
+
+func (p *Plan) add(c xpv2.Condition, warn bool) {
+	if warn {
+		p.Warnings = append(p.Warnings, c)
+	} else {
+		p.Conditions = append(p.Conditions, c)
+	}
+}
+
+// Decide returns the plan for roles that exist, given their drift on the server.
+func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
+	p, v := &Plan{Exists: true, Diff: drift}, f.Verification
+	switch {
+	case len(drift) > 0:
+		return p
+	case v == nil:
+		p.Verify = true
+		return p
+	case v.PasswordRejected:
+		p.Diff = []string{"password"}
+		return p
+	case len(v.Drift) > 0:
+		p.Diff = v.Drift
+	case f.ExpiredLogin(mg) != "":
+		p.Diff = []string{"previous login"}
+	case f.Credential.Issued():
+		p.add(Passed(v1alpha1.TypeRoleReady), false)
+	default:
+		p.add(Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, f.Credential.Missing.Error()), true)
+	}
+	p.UpToDate = len(p.Diff) == 0
+	if c := v.LoginCheck; c.Type != "" {
+		// A credential that was not delivered yet causes no warning.
+		p.add(c, c.Reason == v1alpha1.ReasonLoginRejected || c.Reason == v1alpha1.ReasonSecretNotReady && IsTrue(mg, c.Type))
+	}
+	return p
+}
+
+// AddReady adds Ready to a plan that is up to date: the first of the steps that failed, or Available.
+func (p *Plan) AddReady(steps ...xpv2.ConditionType) {
+	if !p.UpToDate {
+		return
+	}
+	for _, step := range steps {
+		for _, c := range slices.Concat(p.Conditions, p.Warnings) {
+			if c.Type == step && c.Status != corev1.ConditionTrue {
+				p.add(setup.NotReady(c.Reason, c.Message), false)
+				return
+			}
+		}
+	}
+	p.add(xpv2.Available(), false)
+}
+
+// Complete returns the final plan. It calls decide again after each step that adds to the facts: the
+// verification if the plan requests it, and the check for a restored copy if the plan has changes.
+// With an error, it returns the last plan.
+func (c *Client) Complete(ctx context.Context, mg setup.Object, f *Facts, decide func() *Plan, logIn func(*Verification) error) (p *Plan, err error) {
+	if p = decide(); p.Verify {
+		if f.Verification, err = c.Verify(ctx, mg, f, logIn); err != nil {
+			return p, err
+		}
+		p = decide()
+	}
+	if p.Exists && p.UpToDate {
+		return p, nil
+	}
+	if err = c.Server.CheckCopy(ctx); errors.Is(err, postgresql.ErrRestoredCopy) {
+		f.Blocked = err
+		return decide(), nil
+	}
+	return p, err
+}
+
+// Report writes the verification and the conditions into the status, and returns the observation.
+func (c *Client) Report(mg setup.Object, f *Facts, p *Plan) managed.ExternalObservation {
+	if v, s := f.Verification, specOf(mg); v != nil && !v.PasswordRejected {
+		// Without a source of the password, the last version that logged in stays.
+		changed := f.Credential.Issued() && s.credentialVersion.ID != f.Credential.Version.ID
+		if changed {
+			*s.credentialVersion = f.Credential.Version
+		}
+		if v.LoginCheck.Reason == v1alpha1.ReasonPassed {
+			*s.verifiedSecret = v.SecretVersion
+			// The clock of the server can have been wrong. A time in the future would extend the overlap.
+			now := metav1.NewTime(f.Server.Time).Rfc3339Copy()
+			if changed || *s.verifiedTime == nil || now.Before(*s.verifiedTime) || !IsTrue(mg, v1alpha1.TypeLoginVerified) {
+				*s.verifiedTime = &now
+			}
+		}
+	}
+	setup.Mark(mg, p.Conditions...)
+	for _, w := range p.Warnings {
+		setup.Report(mg, c.Recorder, w)
+	}
+	return managed.ExternalObservation{ResourceExists: p.Exists, ResourceUpToDate: p.UpToDate, Diff: strings.Join(p.Diff, ", ")}
+}
+
+// ObserveAgain observes the result of an update, so that Ready is correct without another reconcile.
+func ObserveAgain[T setup.Object](ctx context.Context, mg T, observe func(context.Context, T) (managed.ExternalObservation, error)) error {
+	o, err := observe(ctx, mg)
+	if err == nil && !o.ResourceUpToDate {
+		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "it still differs after an update: "+o.Diff))
+	}
+	return err
+}
+
+// StaysReady reports whether the object is Ready, and the server only has no resources for the next check.
+func StaysReady(mg setup.Object, err error) bool {
+	return errors.Is(err, postgresql.ErrOutOfResources) && IsTrue(mg, xpv2.TypeReady) && mg.GetCondition(xpv2.TypeReady).ObservedGeneration == mg.GetGeneration()
+}
+
+// ConnectionDetails returns the connection details without the password, which OpenBao delivers.
+func (c *Client) ConnectionDetails(to v1alpha1.ConsumerObservation, username string) managed.ConnectionDetails {
+	return managed.ConnectionDetails{
+		xpv2.CredentialsSecretEndpointKey: []byte(to.Host),
+		xpv2.CredentialsSecretPortKey:     []byte(strconv.Itoa(int(to.Port))),
+		xpv2.CredentialsSecretUserKey:     []byte(username),
+		"database":                        []byte(c.Names.Database),
+	}
+}
+
+// Passed returns the condition of a step that succeeded.
+func Passed(t xpv2.ConditionType) xpv2.Condition {
+	return setup.Condition(t, corev1.ConditionTrue, v1alpha1.ReasonPassed, "")
+}
+
+// Failed returns a condition with the status False.
+func Failed(t xpv2.ConditionType, r xpv2.ConditionReason, message string) xpv2.Condition {
+	return setup.Condition(t, corev1.ConditionFalse, r, message)
+}
+
+// IsTrue reports whether a condition has the status True.
+func IsTrue(o resource.Conditioned, t xpv2.ConditionType) bool {
+	return o.GetCondition(t).Status == corev1.ConditionTrue
+}
+
+// Errorf returns an error with a condition reason.
+func Errorf(r xpv2.ConditionReason, format string, args ...any) error {
+	return connect.WithReason(fmt.Errorf(format, args...), r)
+}

@@ -1,0 +1,160 @@
+package role
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// A Verification is the result of the checks that need a new session.
+type Verification struct {
+	At time.Time
+	// Overdue is true if the next verification waits for a free connection.
+	Overdue bool
+	// PasswordRejected is true if the server rejected the role's password. Nothing else is known then.
+	PasswordRejected bool
+	// Drift names what differs from the spec inside the database.
+	Drift []string
+	// Extensions are those of the spec that are installed.
+	Extensions []v1alpha1.ExtensionObservation
+	// Unavailable is the error of an extension that the server does not offer.
+	Unavailable error
+	// LoginCheck is the condition LoginVerified, or zero without a login check.
+	LoginCheck xpv2.Condition
+	// SecretVersion is the version of the Secret of the login check.
+	SecretVersion string
+
+	inputs string
+}
+
+// inputsOf returns a value that changes with everything that a verification depends on.
+func (c *Client) inputsOf(mg setup.Object, f *Facts) string {
+	config := c.Config.Object
+	return fmt.Sprintln(mg.GetGeneration(), f.Credential.Version.ID, f.Server.Role.OID, f.Server.Database.OID, config.GetUID(), config.GetGeneration())
+}
+
+// Remember caches a verification that has just been completed.
+func (c *Client) Remember(mg setup.Object, f *Facts, v *Verification) {
+	v.At, v.inputs = time.Now(), c.inputsOf(mg, f)
+	c.verifications.Store(mg.GetUID(), v)
+}
+
+// Cached returns the last verification if it found no problem and its inputs are the same, or nil.
+func (c *Client) Cached(mg setup.Object, f *Facts) *Verification {
+	last, _ := c.verifications.Load(mg.GetUID())
+	if v, ok := last.(*Verification); ok && v.inputs == c.inputsOf(mg, f) && len(v.Drift) == 0 && v.Unavailable == nil {
+		return v
+	}
+	return nil
+}
+
+// Forget makes the next reconcile verify everything again.
+func (c *Connector) Forget(mg client.Object) {
+	c.verifications.Delete(mg.GetUID())
+	c.deliveredSecrets.Delete(mg.GetUID())
+}
+
+// Verify calls logIn, which proves the password and inspects the database, and then checks the Secret
+// of the login check. It only repeats what has failed, changed, or is due.
+func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn func(*Verification) error) (*Verification, error) {
+	v := c.Cached(mg, f)
+	if v != nil {
+		v.Overdue = time.Since(v.At) >= c.Config.VerifyInterval(c.VerifyInterval)
+	}
+	// The last free connection is left to the application.
+	if v == nil || v.Overdue && !f.Server.FewConnections {
+		v = &Verification{}
+		if err := logIn(v); err != nil {
+			return nil, err
+		}
+		if v.PasswordRejected {
+			c.Forget(mg)
+			return v, nil
+		}
+		c.Remember(mg, f, v)
+	}
+	check := specOf(mg).loginCheck
+	if check == nil {
+		return v, nil
+	}
+	secret := types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name}
+	version, err := c.Secrets.Version(ctx, secret)
+	if err == nil && (v.LoginCheck.Reason != v1alpha1.ReasonPassed || v.SecretVersion != version) {
+		v.SecretVersion = version
+		v.LoginCheck, err = c.verifySecret(ctx, secret, check.SecretRef.CredentialKeys, f.Credential)
+	}
+	if err != nil {
+		// The status must not have the new version while LoginVerified is about the previous one: the
+		// overlap would already be over when the new credential is delivered.
+		return nil, err
+	}
+	return v, nil
+}
+
+// verifySecret returns LoginVerified. It logs in with the Secret, unless that has the proven credential.
+func (c *Client) verifySecret(ctx context.Context, secret types.NamespacedName, keys v1alpha1.CredentialKeys, proven *Credential) (xpv2.Condition, error) {
+	const t = v1alpha1.TypeLoginVerified
+	values, _, err := c.Secrets.Read(ctx, secret, keys.UsernameKey, keys.PasswordKey)
+	if _, ok := errors.AsType[*connect.MissingSecretError](err); ok {
+		return Failed(t, v1alpha1.ReasonSecretNotReady, err.Error()), nil
+	}
+	password := ""
+	if err == nil && proven.Issued() {
+		password, err = proven.Read(ctx)
+	}
+	if err != nil {
+		return xpv2.Condition{}, err
+	}
+	switch user := (postgresql.Credential{Username: values[0], Password: values[1]}); {
+	case user.Username != c.Names.Role && user.Username != c.Names.Second:
+		return Failed(t, v1alpha1.ReasonLoginRejected, fmt.Sprintf("the user name in the Secret is not %q", c.Names.Role)), nil
+	case proven.Issued() && user.Username != proven.Login:
+		return Failed(t, v1alpha1.ReasonPending, "the Secret still has the previous credential, which works"), nil
+	case user.Password != password:
+		if _, err := c.Server.LogIn(ctx, user, c.Names.Database); errors.Is(err, postgresql.ErrLoginRejected) {
+			return Failed(t, v1alpha1.ReasonLoginRejected, err.Error()), nil
+		} else if err != nil {
+			return xpv2.Condition{}, err
+		}
+	}
+	return Passed(t), nil
+}
+
+// SecretConflict returns a conflict if the Secret of the login check belongs to another composite.
+// External Secrets would overwrite a Secret without a controller. An object without a composite can
+// check any Secret of its namespace.
+func (c *Connector) SecretConflict(ctx context.Context, mg setup.Object) (conflict, err error) {
+	composite, check := metav1.GetControllerOf(mg), specOf(mg).loginCheck
+	if composite == nil || check == nil {
+		return nil, nil
+	}
+	s, err := c.Secrets.Metadata(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name})
+	if err != nil {
+		return nil, err
+	}
+	if s == nil {
+		return c.missingSecretConflict(ctx, mg, check.SecretRef.Name, composite.UID)
+	}
+	if uid, _ := c.deliveredSecrets.Load(mg.GetUID()); uid == s.GetUID() {
+		return nil, nil
+	}
+	if uid, err := c.deliveredFor(ctx, s); err != nil {
+		return nil, err
+	} else if uid != composite.UID {
+		return Errorf(v1alpha1.ReasonConflict, "Secret %q exists and was not delivered for this composite: choose another name", s.GetName()), nil
+	}
+	c.deliveredSecrets.Store(mg.GetUID(), s.GetUID())
+	return nil, nil
+}
