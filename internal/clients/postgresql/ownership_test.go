@@ -123,6 +123,10 @@ func TestDecide(t *testing.T) {
 			in:   ownershipInput{Row: retained(earlier, 99), OID: 7, Reservation: since},
 			want: Decision{Ownership: RetainedByOther, Presence: Present, RegisteredOwner: earlier},
 		},
+		"retained in another control plane": {
+			in:   ownershipInput{Row: retained(moved, 100), OID: 7, Reservation: since},
+			want: Decision{Ownership: RetainedByOther, Presence: Present, RegisteredOwner: moved},
+		},
 		"retained in another namespace": {
 			in:   ownershipInput{Row: retained(other, 100), OID: 7, Reservation: since},
 			want: Decision{Ownership: RetainedByOther, Presence: Present, RegisteredOwner: other},

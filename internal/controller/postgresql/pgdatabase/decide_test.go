@@ -17,6 +17,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
+	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
 
 // newFacts returns the facts of a database that matches the spec and was verified.
@@ -267,5 +268,16 @@ func TestNames(t *testing.T) {
 				t.Errorf("want %s, got %v with reason %s", tc.rejected, err, group.ReasonOf(err))
 			}
 		})
+	}
+}
+
+// TestSecondLoginNameIsRestricted verifies that the second login cannot take a name of another namespace.
+func TestSecondLoginNameIsRestricted(t *testing.T) {
+	mg := newDatabase(func(db *v1alpha1.PGDatabase) { db.Spec.ForProvider.RestrictNames = true })
+	for name, allowed := range map[string]bool{dbname.SecondLogin("shop"): true, "billing_orders": false} {
+		f := newFacts(func(f *facts) { f.Reservation.Second, f.Server.Second = name, newServerFacts(empty) })
+		if err := checkNames(mg, f, newConfig()); (err == nil) != allowed {
+			t.Errorf("%s: want it to be allowed: %t, got %v", name, allowed, err)
+		}
 	}
 }

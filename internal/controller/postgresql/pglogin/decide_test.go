@@ -119,3 +119,29 @@ func loginCheck(r xpv2.ConditionReason) xpv2.Condition {
 	}
 	return role.Failed(v1alpha1.TypeLoginVerified, r, "")
 }
+
+// TestLoginNeedsOwnDatabase verifies that a PGDatabase that only names a database gives no access to it.
+func TestLoginNeedsOwnDatabase(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change  func(*postgresql.Facts)
+		allowed bool
+	}{
+		"its own database":               {func(*postgresql.Facts) {}, true},
+		"database of another PGDatabase": {func(f *postgresql.Facts) { f.DatabaseRow.Owner.Holder = "other" }, false},
+		"unregistered database":          {func(f *postgresql.Facts) { f.DatabaseRow = nil }, false},
+		"retained database":              {func(f *postgresql.Facts) { f.DatabaseRow.State = postgresql.StateRetained }, false},
+		"replaced database":              {func(f *postgresql.Facts) { f.Database.OID++ }, false},
+		"another owner role":             {func(f *postgresql.Facts) { f.Database.Owner = "postgres" }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e := &external{Client: &role.Client{Connector: &role.Connector{}}, database: &v1alpha1.PGDatabase{}}
+			e.Names.Role, e.database.UID, e.database.Spec.ForProvider.Owner.Name = "reader", "database", "shop"
+			f := newFacts().Server
+			f.DatabaseRow = &postgresql.RegistryRow{State: postgresql.StateCreated, OID: f.Database.OID, Owner: postgresql.Owner{Holder: "database"}}
+			tc.change(f)
+			if err := e.checkDatabase(&v1alpha1.PGLogin{}, f); (err == nil) != tc.allowed {
+				t.Errorf("want a login: %t, got %v", tc.allowed, err)
+			}
+		})
+	}
+}
