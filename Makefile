@@ -46,7 +46,7 @@ render: ## Render an example without a cluster: EXAMPLE=tenant
 	$(GO) run ./cluster/local/cmd/render $(or $(EXAMPLE),tenant)
 
 .PHONY: bench
-bench: ## Measure and print one table; ARGS="--part tenants" measures a part
+bench: ## Measure and print one table; ARGS="--scenarios tenants" measures a part
 	$(GO) run ./test/bench $(ARGS)
 
 .PHONY: faults

@@ -29,7 +29,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: 'Data of {{ $value }} {{ $labels.kind }} objects has disappeared'
-      description: A database or password record existed, and the provider does not find it any more. kubectl terdut explain -A names the objects.
+      description: A database or KV secret existed, and the provider does not find it any more. kubectl terdut explain -A names the objects.
       runbook_url: https://github.com/ryuvia/provider-terdut/blob/main/docs/operations.md#providerterdutdatalost
   - alert: ProviderTerdutErrors
     expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{controller=~"(managed|providerconfig)/.*terdut.*"}[10m])) > 0.1
@@ -75,7 +75,7 @@ groups:
     expr: sum by (kind) (increase(terdut_orphaned_total[1h])) > 0
     labels: {severity: warning}
     annotations:
-      summary: '{{ $labels.kind }} objects were released'
+      summary: '{{ $labels.kind }} objects orphaned their external resources'
       description: Objects were deleted without deleting their external resources, because their provider config or its credentials no longer existed.
       runbook_url: https://github.com/ryuvia/provider-terdut/blob/main/docs/operations.md#providerterdutorphaned
   - alert: ProviderTerdutRotationOverdue

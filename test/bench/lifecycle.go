@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource/unstructured/composed"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -15,10 +16,6 @@ import (
 )
 
 const pollInterval = 50 * time.Millisecond
-
-func (b *bench) createNamespace(ctx context.Context, name string) error {
-	return b.product.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
-}
 
 func newObject(gvk schema.GroupVersionKind, namespace, name string, spec map[string]any) *unstructured.Unstructured {
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
@@ -104,13 +101,7 @@ func (b *bench) deleteAll(ctx context.Context, namespace string, kinds ...schema
 }
 
 func conditionStatus(u *unstructured.Unstructured, condition string) string {
-	conditions, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	for _, c := range conditions {
-		if m, ok := c.(map[string]any); ok && m["type"] == condition {
-			return fmt.Sprint(m["status"])
-		}
-	}
-	return ""
+	return string((&composed.Unstructured{Unstructured: *u}).GetCondition(xpv2.ConditionType(condition)).Status)
 }
 
 func median(d []time.Duration) time.Duration {

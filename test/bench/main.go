@@ -8,13 +8,14 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
-	"slices"
 	"syscall"
 	"text/tabwriter"
 	"time"
 
 	"github.com/alecthomas/kong"
 	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
@@ -24,13 +25,13 @@ import (
 )
 
 type cli struct {
-	Parts     []string      `name:"part" enum:"tenants,databases,servers,contracts" default:"tenants,databases,servers,contracts" help:"Parts to measure: ${enum}."`
+	Scenarios []string      `enum:"tenants,databases,servers,contracts" default:"tenants,databases,servers,contracts" help:"Any of: ${enum}."`
 	Tenants   int           `default:"50" help:"Tenants to create at once."`
 	Databases int           `default:"1000" help:"PGDatabases to create at once and to measure idle."`
 	Servers   int           `default:"20" help:"TerdutServers to create at once."`
 	Teams     int           `default:"5" help:"Teams of each TerdutServer, with five child resources each."`
 	Contracts int           `default:"200" help:"SecretContracts whose Secrets change at once."`
-	Timeout   time.Duration `default:"40m" help:"Time limit for each part."`
+	Timeout   time.Duration `default:"40m" help:"Time limit for each scenario."`
 }
 
 // A bench is a running control plane and the results so far.
@@ -69,20 +70,9 @@ func (b *bench) run(ctx context.Context) (err error) {
 	}
 	go b.cache.Start(ctx) //nolint:errcheck // Reads from a cache that does not start fail.
 
-	for _, part := range []struct {
-		name    string
-		measure func(context.Context) error
-	}{
-		{"tenants", b.tenants}, {"databases", b.databases}, {"servers", b.servers}, {"contracts", b.contracts},
-	} {
-		if !slices.Contains(b.Parts, part.name) {
-			continue
-		}
-		ctx, cancel := context.WithTimeout(ctx, b.Timeout)
-		err := part.measure(ctx)
-		cancel()
-		if err != nil {
-			return fmt.Errorf("cannot measure %s: %w (logs are in %s)", part.name, err, dir)
+	for _, scenario := range b.Scenarios {
+		if err := b.measure(ctx, scenario); err != nil {
+			return fmt.Errorf("cannot measure %s: %w (logs are in %s)", scenario, err, dir)
 		}
 	}
 	b.rowf("machine", "%d cores of %s/%s", runtime.NumCPU(), runtime.GOOS, runtime.GOARCH)
@@ -90,6 +80,18 @@ func (b *bench) run(ctx context.Context) (err error) {
 		return fmt.Errorf("cannot print the table: %w", err)
 	}
 	return os.RemoveAll(dir)
+}
+
+// measure runs a scenario in its own namespace.
+func (b *bench) measure(ctx context.Context, scenario string) error {
+	ctx, cancel := context.WithTimeout(ctx, b.Timeout)
+	defer cancel()
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "bench-" + scenario}}
+	if err := b.product.Client.Create(ctx, ns); err != nil {
+		return err
+	}
+	scenarios := map[string]func(context.Context, string) error{"tenants": b.tenants, "databases": b.databases, "servers": b.servers, "contracts": b.contracts}
+	return scenarios[scenario](ctx, ns.Name)
 }
 
 // rowf adds a row to the table and prints it as progress.

@@ -9,13 +9,12 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
-	dto "github.com/prometheus/client_model/go"
-	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"k8s.io/client-go/rest"
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
+	"github.com/ryuvia/provider-terdut/test/observability"
 )
 
 // statementsConf makes PostgreSQL count statements.
@@ -46,24 +45,24 @@ func (b *bench) usage(ctx context.Context) (u usage, err error) {
 	if provider == "" {
 		return u, errors.New("the provider is not running")
 	}
-	m, err := scrape(ctx, http.DefaultClient, provider)
+	m, err := observability.Scrape(ctx, http.DefaultClient, provider+"/metrics")
 	if err != nil {
 		return u, err
 	}
-	u.memory = sum(m["process_resident_memory_bytes"], func(map[string]string) bool { return true })
+	u.memory = sum(m, "process_resident_memory_bytes", func(model.Metric) bool { return true })
 	controller := managed.ControllerName(postgresqlv1alpha1.PGDatabaseGroupVersionKind.GroupKind().String())
-	u.reconciles = sum(m["controller_runtime_reconcile_total"], func(l map[string]string) bool { return l["controller"] == controller })
+	u.reconciles = sum(m, "controller_runtime_reconcile_total", func(l model.Metric) bool { return string(l["controller"]) == controller })
 
 	cfg := b.product.Plane.Config()
 	c, err := rest.HTTPClientFor(cfg)
 	if err != nil {
 		return u, err
 	}
-	if m, err = scrape(ctx, c, cfg.Host); err != nil {
+	if m, err = observability.Scrape(ctx, c, cfg.Host+"/metrics"); err != nil {
 		return u, err
 	}
-	u.writes = sum(m["apiserver_request_total"], func(l map[string]string) bool {
-		return strings.HasSuffix(l["group"], "terdut.ryuvia.com") && slices.Contains(writeVerbs, l["verb"])
+	u.writes = sum(m, "apiserver_request_total", func(l model.Metric) bool {
+		return strings.HasSuffix(string(l["group"]), "terdut.ryuvia.com") && slices.Contains(writeVerbs, string(l["verb"]))
 	})
 
 	conn, err := b.product.Plane.Postgres.Connect(ctx, "postgres")
@@ -80,34 +79,13 @@ func (b *bench) usage(ctx context.Context) (u usage, err error) {
 	return u, err
 }
 
-// sum adds the counters and gauges whose labels match.
-func sum(f *dto.MetricFamily, matches func(labels map[string]string) bool) float64 {
+// sum adds the samples of a metric whose labels match.
+func sum(samples model.Vector, name model.LabelValue, matches func(model.Metric) bool) float64 {
 	total := 0.0
-	for _, m := range f.GetMetric() {
-		labels := map[string]string{}
-		for _, l := range m.GetLabel() {
-			labels[l.GetName()] = l.GetValue()
-		}
-		if matches(labels) {
-			total += m.GetCounter().GetValue() + m.GetGauge().GetValue()
+	for _, s := range samples {
+		if s.Metric[model.MetricNameLabel] == name && matches(s.Metric) {
+			total += float64(s.Value)
 		}
 	}
 	return total
-}
-
-func scrape(ctx context.Context, c *http.Client, host string) (map[string]*dto.MetricFamily, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, host+"/metrics", nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := c.Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("cannot get metrics from %s: %s", host, resp.Status)
-	}
-	p := expfmt.NewTextParser(model.UTF8Validation)
-	return p.TextToMetricFamilies(resp.Body)
 }

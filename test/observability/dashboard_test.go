@@ -8,25 +8,23 @@ import (
 // TestDashboard verifies that panels have a title, a description and queries, use the selected data
 // source and do not overlap, and that all variables are used.
 func TestDashboard(t *testing.T) {
-	d, err := ReadDashboard(root)
-	if err != nil {
-		t.Fatal(err)
-	}
+	var d dashboard
+	decode(t, dashboardFile, &d)
 	ids, taken, exprs := map[int]bool{}, map[[2]int]string{}, []string{}
 	for _, p := range d.Panels {
 		if ids[p.ID] || p.Title == "" {
 			t.Errorf("panel %d %q has a duplicate id or no title", p.ID, p.Title)
 		}
 		ids[p.ID] = true
-		for x := p.Place.X; x < p.Place.X+p.Place.W; x++ {
-			for y := p.Place.Y; y < p.Place.Y+p.Place.H; y++ {
+		for x := p.GridPos.X; x < p.GridPos.X+p.GridPos.W; x++ {
+			for y := p.GridPos.Y; y < p.GridPos.Y+p.GridPos.H; y++ {
 				if other, ok := taken[[2]int{x, y}]; ok {
 					t.Fatalf("panel %q overlaps %q", p.Title, other)
 				}
 				taken[[2]int{x, y}] = p.Title
 			}
 		}
-		if p.Place.X+p.Place.W > 24 {
+		if p.GridPos.X+p.GridPos.W > 24 {
 			t.Errorf("panel %q is wider than the dashboard", p.Title)
 		}
 		if p.Type == "row" {

@@ -121,12 +121,8 @@ func module(t *testing.T, path string) string {
 
 // TestAlertTable verifies that the page's table of alerts matches the rules.
 func TestAlertTable(t *testing.T) {
-	alerts, err := Alerts(t.Context(), root)
-	if err != nil {
-		t.Fatal(err)
-	}
 	want := map[string]string{}
-	for _, a := range alerts {
+	for _, a := range Alerts(t) {
 		want["["+a.Name+"](operations.md#"+strings.ToLower(a.Name)+")"] = a.Labels["severity"] + " " + a.For
 	}
 	for _, r := range rows(section(t, "Alerts"))[1:] {
@@ -142,37 +138,20 @@ func TestAlertTable(t *testing.T) {
 
 // TestMetricTable verifies that the page has a row for each metric in alerts and panels.
 func TestMetricTable(t *testing.T) {
-	alerts, err := Alerts(t.Context(), root)
-	if err != nil {
-		t.Fatal(err)
+	queries, documented := DashboardQueries(t), Documented(t)
+	for _, a := range Alerts(t) {
+		queries = append(queries, a.Expr)
 	}
-	d, err := ReadDashboard(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-	queries := []Query{}
-	for _, a := range alerts {
-		queries = append(queries, Query{Expr: a.Expr, Step: 1000})
-	}
-	for _, p := range d.Panels {
-		for _, q := range p.Targets {
-			queries = append(queries, Query{Expr: Fill(q.Expr, map[string][]string{"job": {"x"}, "function_job": {"x"}, "namespace": {"x"}}), Step: 1000})
+	// Label matchers, ranges, lists of labels and functions also have names with underscores.
+	otherNames := regexp.MustCompile(`\{.*?\}|\[.*?\]|by \(.*?\)|\w+\(`)
+	metricName := regexp.MustCompile(`\w+_\w+`)
+	for _, q := range queries {
+		metrics := metricName.FindAllString(otherNames.ReplaceAllString(q, " "), -1)
+		if len(metrics) == 0 {
+			t.Errorf("found no metric in %s", q)
 		}
-	}
-	known, err := Documented(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-	results, err := Evaluate(t.Context(), nil, queries)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, a := range results {
-		if a.Error != "" || len(a.Metrics) == 0 {
-			t.Errorf("%s: %s", queries[i].Expr, a.Error)
-		}
-		for _, m := range a.Metrics {
-			if !slices.Contains(known, Family(m)) {
+		for _, m := range metrics {
+			if !slices.Contains(documented, Family(m)) {
 				t.Errorf("docs/observability.md has no row for %s", Family(m))
 			}
 		}

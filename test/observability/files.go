@@ -1,22 +1,23 @@
 // Package observability reads the alert rules and the dashboard of examples/observability, and
-// evaluates their queries with Prometheus' engine. The end-to-end tests use it to verify that each
+// evaluates their queries with promtool. The end-to-end tests use it to verify that each
 // query matches metrics of a running product.
 package observability
 
 import (
-	"context"
-	"encoding/json"
-	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
-	"time"
+	"testing"
 
 	"sigs.k8s.io/yaml"
 )
 
-const folder = "examples/observability"
+// Paths from the directory of a package in test/.
+const (
+	root          = "../.."
+	alertsFile    = root + "/examples/observability/alerts.yaml"
+	dashboardFile = root + "/examples/observability/dashboard.json"
+)
 
 // An Alert is an alerting rule.
 type Alert struct {
@@ -27,115 +28,74 @@ type Alert struct {
 	Annotations map[string]string `json:"annotations"`
 }
 
-// Pending returns how long the condition must be true until the alert fires.
-func (a *Alert) Pending() (time.Duration, error) {
-	if a.For == "" {
-		return 0, nil
-	}
-	return time.ParseDuration(a.For)
-}
-
-// Alerts returns the alerting rules of the example. It fails if Prometheus would reject them.
-func Alerts(ctx context.Context, root string) ([]Alert, error) {
-	path := filepath.Join(root, folder, "alerts.yaml")
-	if _, err := promql(ctx, nil, "check", path); err != nil {
-		return nil, err
-	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	file := struct {
-		Groups []struct {
-			Rules []Alert `json:"rules"`
-		} `json:"groups"`
-	}{}
-	if err := yaml.Unmarshal(b, &file); err != nil {
-		return nil, fmt.Errorf("cannot read %s: %w", path, err)
-	}
-	out := []Alert{}
+// Alerts returns the alerting rules of the example.
+func Alerts(t *testing.T) []Alert {
+	t.Helper()
+	var file struct{ Groups []struct{ Rules []Alert } }
+	decode(t, alertsFile, &file)
+	var alerts []Alert
 	for _, g := range file.Groups {
-		out = append(out, g.Rules...)
+		alerts = append(alerts, g.Rules...)
 	}
-	return out, nil
+	return alerts
 }
 
-// A Dashboard is a Grafana dashboard.
-type Dashboard struct {
+// A dashboard has the fields of a Grafana dashboard that the tests read.
+type dashboard struct {
 	Templating struct {
-		List []Variable `json:"list"`
-	} `json:"templating"`
-	Panels []Panel `json:"panels"`
-}
-
-// A Variable is a variable of a dashboard. If Type is query, Definition is label_values(SELECTOR,
-// LABEL).
-type Variable struct {
-	Name       string `json:"name"`
-	Type       string `json:"type"`
-	Definition string `json:"definition"`
-}
-
-// A Panel is a panel or a row of a dashboard.
-type Panel struct {
-	ID          int        `json:"id"`
-	Title       string     `json:"title"`
-	Type        string     `json:"type"`
-	Description string     `json:"description"`
-	Place       Place      `json:"gridPos"`
-	Datasource  Datasource `json:"datasource"`
-	Targets     []struct {
-		RefID      string     `json:"refId"`
-		Expr       string     `json:"expr"`
-		Datasource Datasource `json:"datasource"`
-	} `json:"targets"`
-}
-
-// A Place is the position and the size of a panel. A dashboard has 24 columns.
-type Place struct {
-	H int `json:"h"`
-	W int `json:"w"`
-	X int `json:"x"`
-	Y int `json:"y"`
-}
-
-// A Datasource is the data source of a panel.
-type Datasource struct {
-	Type string `json:"type"`
-	UID  string `json:"uid"`
-}
-
-// ReadDashboard returns the dashboard of the example.
-func ReadDashboard(root string) (*Dashboard, error) {
-	b, err := os.ReadFile(filepath.Join(root, folder, "dashboard.json"))
-	if err != nil {
-		return nil, err
+		List []struct{ Name, Type, Definition string }
 	}
-	d := &Dashboard{}
-	if err := json.Unmarshal(b, d); err != nil {
-		return nil, fmt.Errorf("cannot read dashboard: %w", err)
+	Panels []struct {
+		ID                       int
+		Title, Type, Description string
+		GridPos                  struct{ X, Y, W, H int }
+		Datasource               datasource
+		Targets                  []struct {
+			RefID, Expr string
+			Datasource  datasource
+		}
 	}
-	return d, nil
 }
 
+type datasource struct{ Type, UID string }
+
+// labelValues matches the definition of a variable. The groups are a selector and a label.
 var labelValues = regexp.MustCompile(`^label_values\((.*), (\w+)\)$`)
 
-// Values returns a query for the values of the variable, and the label that has them.
-func (v *Variable) Values() (expr, label string, err error) {
-	m := labelValues.FindStringSubmatch(v.Definition)
-	if m == nil {
-		return "", "", fmt.Errorf("variable %q is not label_values(SELECTOR, LABEL)", v.Name)
+// DashboardQueries returns the queries of all panels, and a query for the values of each variable.
+func DashboardQueries(t *testing.T) []string {
+	t.Helper()
+	var d dashboard
+	decode(t, dashboardFile, &d)
+	var queries []string
+	for _, v := range d.Templating.List {
+		if v.Type == "query" {
+			// The result has the series with the label: vector(1) matches those without it.
+			queries = append(queries, labelValues.ReplaceAllString(v.Definition, "$1 unless on ($2) vector(1)"))
+		}
 	}
-	return fmt.Sprintf("group by (%s) (%s)", m[2], m[1]), m[2], nil
+	for _, p := range d.Panels {
+		for _, q := range p.Targets {
+			queries = append(queries, q.Expr)
+		}
+	}
+	return queries
 }
 
-// Fill replaces the variables of a query as Grafana does if several values are selected.
-func Fill(expr string, values map[string][]string) string {
-	pairs := []string{"$__rate_interval", "30m", "$__range", "1h"}
-	for name, v := range values {
-		pairs = append(pairs, "$"+name, strings.Join(v, "|"))
+func read(t *testing.T, path string) string {
+	t.Helper()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
 	}
-	return strings.NewReplacer(pairs...).Replace(expr)
+	return string(b)
+}
+
+func decode(t *testing.T, path string, into any) {
+	t.Helper()
+	if err := yaml.Unmarshal([]byte(read(t, path)), into); err != nil {
+		t.Fatalf("cannot parse %s: %v", path, err)
+	}
 }
 
 var (
@@ -145,12 +105,9 @@ var (
 )
 
 // Documented returns the metrics that docs/observability.md documents.
-func Documented(root string) ([]string, error) {
-	b, err := os.ReadFile(filepath.Join(root, "docs", "observability.md"))
-	if err != nil {
-		return nil, err
-	}
-	_, text, _ := strings.Cut(string(b), "\n## Metrics of the provider\n")
+func Documented(t *testing.T) []string {
+	t.Helper()
+	_, text, _ := strings.Cut(read(t, root+"/docs/observability.md"), "\n## Metrics of the provider\n")
 	text, _, _ = strings.Cut(text, "\n## Events\n")
 	out := []string{}
 	for _, r := range metricRow.FindAllStringSubmatch(text, -1) {
@@ -158,7 +115,7 @@ func Documented(root string) ([]string, error) {
 			out = append(out, m[1])
 		}
 	}
-	return out, nil
+	return out
 }
 
 // Family returns the name of the metric that a series belongs to. A histogram has several series.

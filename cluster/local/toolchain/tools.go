@@ -17,7 +17,6 @@ const (
 	ExternalSecrets       = "external-secrets"
 	CrossplaneCLI         = "crossplane-cli"
 	Promtool              = "promtool"
-	PromQL                = "promql"
 )
 
 // Plane lists the tools of a control plane.
@@ -103,7 +102,6 @@ var tools = map[string]tool{
 	},
 	CrossplaneCLI: {module: "crossplane-cli", pkg: "github.com/crossplane/cli/v2/cmd/crossplane", cost: 3 * time.Minute},
 	Promtool:      {installed: []program{{name: "promtool", args: "--version", oldest: version{2, 34}}}, conda: "prometheus=2.34"},
-	PromQL:        {module: "prometheus", pkg: ".", cost: 2 * time.Minute},
 }
 
 // Names of the modules for ModuleDir.

@@ -25,17 +25,13 @@ const (
 	singles = 5
 	// idlePolls is how often each idle PGDatabase is polled while the provider is measured.
 	idlePolls = 2
-	// secretName is the Secret with the password of the databases that a part uses.
+	// secretName is the Secret with the password of the databases that a scenario uses.
 	secretName = "password"
 	secretKey  = "password"
 )
 
 // tenants creates single Tenants, then many at once, and deletes them.
-func (b *bench) tenants(ctx context.Context) error {
-	const ns = "bench-tenants"
-	if err := b.createNamespace(ctx, ns); err != nil {
-		return err
-	}
+func (b *bench) tenants(ctx context.Context, ns string) error {
 	tenant := func(name string, i int) *unstructured.Unstructured {
 		return newObject(terdutv1alpha1.TenantGroupVersionKind, ns, fmt.Sprintf("%s-%d", name, i), map[string]any{
 			"extensions": []any{map[string]any{"name": "pgcrypto"}}, "deletionPolicy": "Delete",
@@ -63,11 +59,7 @@ func (b *bench) tenants(ctx context.Context) error {
 
 // databases creates PGDatabases at once, measures the provider while nothing changes, and deletes
 // them.
-func (b *bench) databases(ctx context.Context) error {
-	const ns = "bench-databases"
-	if err := b.createNamespace(ctx, ns); err != nil {
-		return err
-	}
+func (b *bench) databases(ctx context.Context, ns string) error {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: secretName}, StringData: map[string]string{secretKey: rand.Text()}}
 	objects := make([]*unstructured.Unstructured, b.Databases)
 	for i := range objects {
@@ -123,11 +115,8 @@ func (b *bench) idle(ctx context.Context) error {
 }
 
 // servers creates TerdutServers at once and deletes them.
-func (b *bench) servers(ctx context.Context) error {
-	const ns, role = "bench-servers", "bench_oncall"
-	if err := b.createNamespace(ctx, ns); err != nil {
-		return err
-	}
+func (b *bench) servers(ctx context.Context, ns string) error {
+	const role = "bench_oncall"
 	password := rand.Text()
 	if err := b.product.Client.Create(ctx, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: secretName}, StringData: map[string]string{secretKey: password},
@@ -192,11 +181,8 @@ func newTeams(server, n int) []any {
 
 // contracts measures how long a change of Secrets takes to reach the status of their
 // SecretContracts.
-func (b *bench) contracts(ctx context.Context) error {
-	const ns, key = "bench-contracts", "password"
-	if err := b.createNamespace(ctx, ns); err != nil {
-		return err
-	}
+func (b *bench) contracts(ctx context.Context, ns string) error {
+	const key = "password"
 	secret := func(i int, value string) *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("secret-%d", i)}, StringData: map[string]string{key: value}}
 	}
