@@ -61,6 +61,7 @@ const (
 	renewDeadline = 50 * time.Second
 )
 
+//nolint:lll // Struct tags cannot be wrapped.
 type cli struct {
 	Debug bool `help:"Log debug messages." short:"d" env:"DEBUG"`
 
