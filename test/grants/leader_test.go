@@ -41,6 +41,14 @@ func standby(t *testing.T, pid int) (*process.Process, string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(s.Kill)
+	// A rolling update waits for this before it stops the leader.
+	eventually(t, "the standby to be ready", func(ctx context.Context) error {
+		code, _, err := get(ctx, http.DefaultClient, "http://"+at["HEALTH_ADDRESS"]+"/readyz", "")
+		if err == nil && code != http.StatusOK {
+			return fmt.Errorf("status %d", code)
+		}
+		return err
+	})
 	return s, at["METRICS_ADDRESS"]
 }
 
