@@ -158,3 +158,22 @@ func TestTerdutShares(t *testing.T) {
 		}
 	}
 }
+
+// TestServerOfOtherEndpoint verifies that the API key of a Bootstrap is used only for credentials of the
+// same server. On another server, the same id belongs to another team.
+func TestServerOfOtherEndpoint(t *testing.T) {
+	o, _, store := newOncall(t)
+	b := &v1alpha1.Bootstrap{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "terdut", UID: "bootstrap"}}
+	key := credential.New(credential.OwnerOf(v1alpha1.BootstrapKind, b))
+	key.Endpoint, key.ServiceAccountID, key.KeyID, key.Token = "http://terdut", 1, 2, "token"
+	if err := store.Save(t.Context(), key); err != nil {
+		t.Fatal(err)
+	}
+	for endpoint, want := range map[string]bool{"http://terdut": true, "http://other": false} {
+		team := &credential.Credential{}
+		team.Endpoint, team.InstanceKeyOwner = endpoint, key.Owner
+		if s, err := o.ServerOf(t.Context(), team); err != nil || (s != nil) != want {
+			t.Errorf("%s: got a server: %t, %v, want %t", endpoint, s != nil, err, want)
+		}
+	}
+}
