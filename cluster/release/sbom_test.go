@@ -204,7 +204,8 @@ func requirements(t *testing.T, path string) map[string]string {
 // repository.
 func linked(t *testing.T, root, program string) []string {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not (or .Main (and .Replace (not .Replace.Version)))}}{{.Path}}{{end}}{{end}}", "./"+program)
+	cmd := exec.Command("go", "list", "-deps", "-f",
+		"{{with .Module}}{{if not (or .Main (and .Replace (not .Replace.Version)))}}{{.Path}}{{end}}{{end}}", "./"+program)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), images.Environment(host)...)
 	out, err := cmd.Output()

@@ -119,7 +119,10 @@ func metadataServer(t *testing.T) string {
 		if q.Get("sendInitialEvents") == "true" {
 			// Older API servers do not support this, and clients list first.
 			w.WriteHeader(http.StatusUnprocessableEntity)
-			_ = json.NewEncoder(w).Encode(metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Reason: metav1.StatusReasonInvalid, Code: http.StatusUnprocessableEntity})
+			_ = json.NewEncoder(w).Encode(metav1.Status{
+				TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Reason: metav1.StatusReasonInvalid,
+				Code: http.StatusUnprocessableEntity,
+			})
 			return
 		}
 		w.(http.Flusher).Flush()

@@ -41,7 +41,8 @@ func TestPermissions(t *testing.T) {
 	if d := cmp.Diff([][]string{{"shop"}, {"gone"}}, [][]string{with, without}); d != "" {
 		t.Errorf("namespaces with and without permissions: -want, +got:\n%s", d)
 	}
-	if err := awaitPermissions(t.Context(), kube, time.Millisecond, without); err == nil || !strings.Contains(err.Error(), "permissions in namespaces gone") || asked != 4 {
+	if err := awaitPermissions(t.Context(), kube, time.Millisecond, without); err == nil ||
+		!strings.Contains(err.Error(), "permissions in namespaces gone") || asked != 4 {
 		t.Errorf("awaitPermissions(...): got %v after %d requests", err, asked)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

@@ -54,8 +54,11 @@ func TestIsLocalConfigMissing(t *testing.T) {
 		err    error
 		want   bool
 	}{
-		"Secret":        {"The Secret was deleted with its namespace.", KindProviderConfig, wrapped(&MissingSecretError{Secret: login}), true},
-		"Config":        {"The ProviderConfig was deleted with its namespace.", KindProviderConfig, wrapped(&missingServerError{kind: KindProviderConfig, name: types.NamespacedName{Namespace: "shop"}}), true},
+		"Secret": {"The Secret was deleted with its namespace.", KindProviderConfig, wrapped(&MissingSecretError{Secret: login}), true},
+		"Config": {
+			"The ProviderConfig was deleted with its namespace.", KindProviderConfig,
+			wrapped(&missingServerError{kind: KindProviderConfig, name: types.NamespacedName{Namespace: "shop"}}), true,
+		},
 		"Key":           {"A user can add the missing key.", KindProviderConfig, wrapped(&MissingSecretError{Secret: login, Key: "pass"}), false},
 		"ElsewhereGone": {"A user can create the Secret in another namespace again.", KindProviderConfig, wrapped(&MissingSecretError{Secret: elsewhere}), false},
 		"ClusterConfig": {"An administrator can create it again.", KindClusterProviderConfig, wrapped(&missingServerError{kind: KindClusterProviderConfig}), false},

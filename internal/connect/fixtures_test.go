@@ -95,7 +95,7 @@ func database(kind, config string) *v1alpha1.PGDatabase {
 	return db
 }
 
-func record(kind, config string) *openbaov1alpha1.BaoSecret {
+func baoSecret(kind, config string) *openbaov1alpha1.BaoSecret {
 	s := &openbaov1alpha1.BaoSecret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "orders"}}
 	s.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: kind, Name: config}
 	return s

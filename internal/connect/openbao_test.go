@@ -87,7 +87,7 @@ func TestOpenBaoSecrets(t *testing.T) {
 				}
 				c.CABundle = nil
 			}
-			if _, _, err := b.Connect(t.Context(), record(tc.kind, "default")); err != nil {
+			if _, _, err := b.Connect(t.Context(), baoSecret(tc.kind, "default")); err != nil {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
@@ -114,12 +114,14 @@ func TestServiceAccountToken(t *testing.T) {
 	}{
 		"NoAudience": {
 			"Without an audience, the token would be valid for the API server.", KindProviderConfig,
-			localOpenBao(v1alpha1.LocalAuth{Kubernetes: &v1alpha1.LocalKubernetesAuth{Kubernetes: none, ServiceAccountRef: commonv1alpha1.LocalSecretReference{Name: "sa"}}}), "shop/sa",
+			localOpenBao(v1alpha1.LocalAuth{Kubernetes: &v1alpha1.LocalKubernetesAuth{Kubernetes: none,
+				ServiceAccountRef: commonv1alpha1.LocalSecretReference{Name: "sa"}}}), "shop/sa",
 			[]string{"openbao"},
 		},
 		"Local": {
 			"The ServiceAccount is in the namespace of the ProviderConfig.", KindProviderConfig,
-			localOpenBao(v1alpha1.LocalAuth{Kubernetes: &v1alpha1.LocalKubernetesAuth{Kubernetes: k, ServiceAccountRef: commonv1alpha1.LocalSecretReference{Name: "sa"}}}), "shop/sa",
+			localOpenBao(v1alpha1.LocalAuth{Kubernetes: &v1alpha1.LocalKubernetesAuth{Kubernetes: k,
+				ServiceAccountRef: commonv1alpha1.LocalSecretReference{Name: "sa"}}}), "shop/sa",
 			[]string{"bao"},
 		},
 		"Cluster": {
@@ -146,7 +148,7 @@ func TestServiceAccountToken(t *testing.T) {
 			var jwt func(context.Context) (string, error)
 			b := NewOpenBao(kube, NewSecrets(a, a), nil)
 			b.Adjust = func(c *openbao.Config) { jwt = c.Auth.Kubernetes.JWT }
-			if _, _, err := b.Connect(t.Context(), record(tc.kind, "default")); err != nil {
+			if _, _, err := b.Connect(t.Context(), baoSecret(tc.kind, "default")); err != nil {
 				t.Fatal(err)
 			}
 			if asked != "" {
@@ -181,7 +183,7 @@ func TestOpenBaoNotReady(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			a := newAPI(t, tc.objects...)
-			_, _, err := NewOpenBao(a, NewSecrets(a, a), nil).Connect(t.Context(), record(KindProviderConfig, "default"))
+			_, _, err := NewOpenBao(a, NewSecrets(a, a), nil).Connect(t.Context(), baoSecret(KindProviderConfig, "default"))
 			if got := ReasonOf(err, "None"); got != ReasonConfigNotReady {
 				t.Fatalf("\n%s\nwant reason %s, got %s (error: %t)", tc.reason, ReasonConfigNotReady, got, err != nil)
 			}
@@ -205,7 +207,7 @@ func TestOpenBaoShared(t *testing.T) {
 	var last *openbao.Client
 	connect := func(reason string, shared bool) {
 		t.Helper()
-		_, c, err := b.Connect(ctx, record(KindProviderConfig, "default"))
+		_, c, err := b.Connect(ctx, baoSecret(KindProviderConfig, "default"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -231,7 +233,7 @@ func TestOpenBaoShared(t *testing.T) {
 	if err := a.Delete(ctx, login); err != nil {
 		t.Fatal(err)
 	}
-	s := record(KindProviderConfig, "default")
+	s := baoSecret(KindProviderConfig, "default")
 	if _, _, err := b.Connect(ctx, s); ReasonOf(err, "") != ReasonConfigNotReady {
 		t.Errorf("the Secret does not exist: want reason %s, got %s", ReasonConfigNotReady, ReasonOf(err, ""))
 	}

@@ -70,7 +70,8 @@ func TestPostgresSecrets(t *testing.T) {
 			ns := tc.want
 			want := postgresql.Config{
 				UID: tc.uid, Host: "db.example", SSLMode: "disable", Username: value(ns, "login", "user"), Password: value(ns, "login", "pass"),
-				CABundle: []byte(value(ns, "ca", "bundle")), ClientCert: []byte(value(ns, "tls", corev1.TLSCertKey)), ClientKey: []byte(value(ns, "tls", corev1.TLSPrivateKeyKey)),
+				CABundle: []byte(value(ns, "ca", "bundle")), ClientCert: []byte(value(ns, "tls", corev1.TLSCertKey)),
+				ClientKey: []byte(value(ns, "tls", corev1.TLSPrivateKeyKey)),
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("\n%s\n-want, +got:\n%s", tc.reason, diff)
@@ -122,16 +123,27 @@ func TestPostgresNotReady(t *testing.T) {
 		objects []client.Object
 		names   []string
 	}{
-		"NoReference":   {"The reference is missing.", noReference, nil, []string{"providerConfigRef"}},
-		"WrongKind":     {"The kind is unknown.", database("Config", "default"), nil, []string{`"Config"`}},
-		"NoConfig":      {"The config is missing.", database(KindProviderConfig, "default"), nil, []string{KindProviderConfig, `"shop/default"`}},
-		"NoCluster":     {"The config is missing.", database(KindClusterProviderConfig, "default"), []client.Object{localPostgres(), login}, []string{KindClusterProviderConfig, `"default"`}},
-		"NoSecret":      {"The Secret is missing.", database(KindProviderConfig, "default"), []client.Object{localPostgres()}, []string{"shop/login"}},
-		"NoKey":         {"The key is missing.", database(KindProviderConfig, "default"), []client.Object{localPostgres(), without(login, "user")}, []string{"shop/login", `"user"`}},
-		"EmptyKey":      {"The value is empty.", database(KindProviderConfig, "default"), []client.Object{localPostgres(), empty}, []string{"shop/login", `"pass"`}},
-		"NoCA":          {"The Secret of the CA is missing.", database(KindProviderConfig, "default"), []client.Object{withCA, login}, []string{"shop/ca"}},
-		"NoCAKey":       {"The key of the CA is missing.", database(KindProviderConfig, "default"), []client.Object{withCA, login, secret("shop", "ca")}, []string{"shop/ca", `"bundle"`}},
-		"UnusableValue": {"The CA certificate is invalid.", database(KindProviderConfig, "default"), []client.Object{withCA, login, secret("shop", "ca", "bundle")}, []string{"CA bundle"}},
+		"NoReference": {"The reference is missing.", noReference, nil, []string{"providerConfigRef"}},
+		"WrongKind":   {"The kind is unknown.", database("Config", "default"), nil, []string{`"Config"`}},
+		"NoConfig":    {"The config is missing.", database(KindProviderConfig, "default"), nil, []string{KindProviderConfig, `"shop/default"`}},
+		"NoCluster": {
+			"The config is missing.", database(KindClusterProviderConfig, "default"), []client.Object{localPostgres(), login},
+			[]string{KindClusterProviderConfig, `"default"`},
+		},
+		"NoSecret": {"The Secret is missing.", database(KindProviderConfig, "default"), []client.Object{localPostgres()}, []string{"shop/login"}},
+		"NoKey": {
+			"The key is missing.", database(KindProviderConfig, "default"), []client.Object{localPostgres(), without(login, "user")}, []string{"shop/login", `"user"`},
+		},
+		"EmptyKey": {"The value is empty.", database(KindProviderConfig, "default"), []client.Object{localPostgres(), empty}, []string{"shop/login", `"pass"`}},
+		"NoCA":     {"The Secret of the CA is missing.", database(KindProviderConfig, "default"), []client.Object{withCA, login}, []string{"shop/ca"}},
+		"NoCAKey": {
+			"The key of the CA is missing.", database(KindProviderConfig, "default"), []client.Object{withCA, login, secret("shop", "ca")},
+			[]string{"shop/ca", `"bundle"`},
+		},
+		"UnusableValue": {
+			"The CA certificate is invalid.", database(KindProviderConfig, "default"), []client.Object{withCA, login, secret("shop", "ca", "bundle")},
+			[]string{"CA bundle"},
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -156,7 +168,8 @@ func TestPostgresNotReady(t *testing.T) {
 // until the provider config or one of its Secrets changes.
 func TestPostgresShared(t *testing.T) {
 	ctx := t.Context()
-	login, pc, other := secret("shop", "login", "user", "pass"), localPostgres(), localPostgres(func(pc *v1alpha1.ProviderConfig) { pc.Name, pc.UID = "other", "other" })
+	login, pc, other := secret("shop", "login", "user", "pass"), localPostgres(),
+		localPostgres(func(pc *v1alpha1.ProviderConfig) { pc.Name, pc.UID = "other", "other" })
 	a := newAPI(t, login, pc, other)
 	p := NewPostgres(a, NewSecrets(a, a), nil)
 	connect := func(name string) *postgresql.Instance {
@@ -253,7 +266,7 @@ func TestPostgresConfigOf(t *testing.T) {
 	if diff := cmp.Diff([]types.NamespacedName{{Namespace: "shop", Name: "login"}}, c.Secrets()); diff != "" {
 		t.Errorf("Secrets(): -want, +got:\n%s", diff)
 	}
-	if _, err := PostgresConfigOf(record("", "")); err == nil {
+	if _, err := PostgresConfigOf(baoSecret("", "")); err == nil {
 		t.Error("want an error for an object that is not a provider config")
 	}
 

@@ -91,8 +91,10 @@ type registration struct {
 
 // controllers returns all controllers of the provider.
 func controllers() []registration {
-	pgDatabase, pgLogin, baoSecret := postgresqlv1alpha1.PGDatabaseGroupVersionKind, postgresqlv1alpha1.PGLoginGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind
-	policy, kubernetesAuthRole, appRole := accessv1alpha1.Policy_GroupVersionKind, accessv1alpha1.KubernetesAuthRole_GroupVersionKind, accessv1alpha1.AppRole_GroupVersionKind
+	pgDatabase, pgLogin, baoSecret := postgresqlv1alpha1.PGDatabaseGroupVersionKind, postgresqlv1alpha1.PGLoginGroupVersionKind,
+		openbaov1alpha1.BaoSecretGroupVersionKind
+	policy, kubernetesAuthRole, appRole := accessv1alpha1.Policy_GroupVersionKind, accessv1alpha1.KubernetesAuthRole_GroupVersionKind,
+		accessv1alpha1.AppRole_GroupVersionKind
 	bootstraps, teams := oncallv1alpha1.BootstrapGroupVersionKind, oncallv1alpha1.TeamGroupVersionKind
 	children := []schema.GroupVersionKind{
 		oncallv1alpha1.EscalationPolicyGroupVersionKind, oncallv1alpha1.DeadmanSwitchGroupVersionKind, oncallv1alpha1.IntegrationGroupVersionKind,

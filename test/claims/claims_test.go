@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// TestTenant verifies that the database and the record belong to the claim: they stay if its
+// TestTenant verifies that the database and the KV secret belong to the claim: they stay if its
 // composite is deleted, and are deleted with the claim.
 func TestTenant(t *testing.T) {
 	t.Parallel()
@@ -29,11 +29,12 @@ func TestTenant(t *testing.T) {
 		}
 		return nil
 	})
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: {deletionPolicy: Delete, connectionLimit: 7, database: %s}", ns, database)
+	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: "+
+		"{deletionPolicy: Delete, connectionLimit: 7, database: %s}", ns, database)
 	claim := ready(t, tenantKind, ns, "orders")
-	first := outsideOf(t, ns, "orders", database)
-	owner := outside{
-		OID: first.OID, OwnerUID: string(claim.GetUID()), Owner: ns + "/orders", State: "created", Version: "1", RecordOwner: string(claim.GetUID()), Exists: true,
+	first := externalResourcesOf(t, ns, "orders", database)
+	owner := externalResources{
+		OID: first.OID, OwnerUID: string(claim.GetUID()), Owner: ns + "/orders", State: "created", Version: "1", KVOwner: string(claim.GetUID()), Exists: true,
 	}
 	if diff := cmp.Diff(owner, first); diff != "" || first.OID == 0 {
 		t.Errorf("servers: -want, +got:\n%s", diff)
@@ -51,7 +52,7 @@ func TestTenant(t *testing.T) {
 			t.Fatal(err)
 		}
 		waitRecreated(t, xr)
-		if diff := cmp.Diff(owner, outsideOf(t, ns, "orders", database)); diff != "" {
+		if diff := cmp.Diff(owner, externalResourcesOf(t, ns, "orders", database)); diff != "" {
 			t.Errorf("servers, after the composite was deleted (%s): -want, +got:\n%s", how, diff)
 		}
 	}
@@ -60,8 +61,8 @@ func TestTenant(t *testing.T) {
 		t.Fatal(err)
 	}
 	gone(t, claim)
-	eventually(t, "the database and the record to be deleted", func(context.Context) error {
-		if diff := cmp.Diff(outside{}, outsideOf(t, ns, "orders", database)); diff != "" {
+	eventually(t, "the database and the KV secret to be deleted", func(context.Context) error {
+		if diff := cmp.Diff(externalResources{}, externalResourcesOf(t, ns, "orders", database)); diff != "" {
 			return fmt.Errorf("-want, +got:\n%s", diff)
 		}
 		return nil

@@ -143,19 +143,19 @@ func waitRecreated(t *testing.T, xr *unstructured.Unstructured) {
 	})
 }
 
-// outside is what exists for a Tenant on PostgreSQL and OpenBao. It contains no secret values.
-type outside struct {
+// externalResources is what exists for a Tenant on PostgreSQL and OpenBao. It contains no secret values.
+type externalResources struct {
 	OID uint32
 	// OwnerUID, Owner and State are from the registry.
 	OwnerUID, Owner, State string
-	// Version, RecordOwner, Retained and Exists are about the OpenBao record.
-	Version, RecordOwner string
-	Retained, Exists     bool
+	// Version, KVOwner, Retained and Exists are about the KV secret.
+	Version, KVOwner string
+	Retained, Exists bool
 }
 
-func outsideOf(t *testing.T, ns, name, database string) outside {
+func externalResourcesOf(t *testing.T, ns, name, database string) externalResources {
 	t.Helper()
-	o := outside{}
+	o := externalResources{}
 	for db, query := range map[string]string{
 		"postgres": "SELECT coalesce(max(oid::bigint), 0)::oid, '', '', '' FROM pg_database WHERE datname = $1",
 		"terdut": `SELECT 0::oid, coalesce(max(owner_uid), ''), coalesce(max(owner_namespace || '/' || owner_name), ''), coalesce(max(state), '')
@@ -176,12 +176,12 @@ func outsideOf(t *testing.T, ns, name, database string) outside {
 	}
 	s, err := p.Plane.OpenBao.Root().Logical().ReadWithContext(t.Context(), openbao.Mount+"/metadata/tenants/"+ns+"/"+name)
 	if err != nil {
-		t.Fatalf("cannot read record: %v", err)
+		t.Fatalf("cannot read KV secret: %v", err)
 	}
 	if s != nil {
 		custom, _ := s.Data["custom_metadata"].(map[string]any)
 		o.Exists, o.Version = true, fmt.Sprint(s.Data["current_version"])
-		o.RecordOwner = fmt.Sprint(custom["terdut-owner-uid"])
+		o.KVOwner = fmt.Sprint(custom["terdut-owner-uid"])
 		_, o.Retained = custom["terdut-retained"]
 	}
 	return o

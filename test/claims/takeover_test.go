@@ -28,13 +28,13 @@ func TestTakeOver(t *testing.T) {
 	apply(t, manifest, ns, "orders", database, "")
 	claim := ready(t, tenantKind, ns, "orders")
 	xr := composite(t, claim)
-	first := outsideOf(t, ns, "orders", database)
-	if first.OwnerUID != string(claim.GetUID()) || first.RecordOwner != string(claim.GetUID()) || first.OID == 0 {
+	first := externalResourcesOf(t, ns, "orders", database)
+	if first.OwnerUID != string(claim.GetUID()) || first.KVOwner != string(claim.GetUID()) || first.OID == 0 {
 		t.Fatalf("servers: %+v, want owner %s", first, claim.GetUID())
 	}
 	untouched := func(after string) {
 		t.Helper()
-		if diff := cmp.Diff(first, outsideOf(t, ns, "orders", database)); diff != "" {
+		if diff := cmp.Diff(first, externalResourcesOf(t, ns, "orders", database)); diff != "" {
 			t.Errorf("servers, after %s: -want, +got:\n%s", after, diff)
 		}
 	}
@@ -104,8 +104,8 @@ func TestTakeOver(t *testing.T) {
 	}
 	gone(t, claim)
 	first.State, first.Retained = "retained", true
-	eventually(t, "the database and the record to be retained", func(context.Context) error {
-		if diff := cmp.Diff(first, outsideOf(t, ns, "orders", database)); diff != "" {
+	eventually(t, "the database and the KV secret to be retained", func(context.Context) error {
+		if diff := cmp.Diff(first, externalResourcesOf(t, ns, "orders", database)); diff != "" {
 			return fmt.Errorf("-want, +got:\n%s", diff)
 		}
 		return nil
@@ -167,7 +167,8 @@ func TestOtherFlavour(t *testing.T) {
 		t.Fatal(err)
 	}
 	gone(t, second)
-	if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(installed), installed); err != nil || installed.GetCondition(pkgv1.TypeHealthy).Status != corev1.ConditionTrue {
+	if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(installed), installed); err != nil ||
+		installed.GetCondition(pkgv1.TypeHealthy).Status != corev1.ConditionTrue {
 		t.Errorf("the first Configuration is not healthy: %v", errors.Join(err, errors.New(installed.GetCondition(pkgv1.TypeHealthy).Message)))
 	}
 }

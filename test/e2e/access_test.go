@@ -23,14 +23,14 @@ import (
 
 var storeKind = schema.GroupVersionKind{Group: "external-secrets.io", Version: "v1", Kind: "SecretStore"}
 
-// byKubernetes gives a Tenant its own access to its record with Kubernetes auth.
+// byKubernetes gives a Tenant its own access to its KV secret with Kubernetes auth.
 func byKubernetes(spec map[string]any) map[string]any {
 	spec["access"] = map[string]any{"kubernetes": map[string]any{}}
 	return spec
 }
 
 // TestAccessByDefault verifies that a Tenant without any access is delivered, and that neither an
-// ExternalSecret of another namespace nor the role that all namespaces use can read its record.
+// ExternalSecret of another namespace nor the role that all namespaces use can read its KV secret.
 func TestAccessByDefault(t *testing.T) {
 	t.Parallel()
 	a, b := namespace(t), namespace(t)
@@ -58,7 +58,7 @@ func TestAccessByDefault(t *testing.T) {
 	}
 }
 
-// cannotSteal fails the test if an ExternalSecret gets a record of another namespace through a
+// cannotSteal fails the test if an ExternalSecret gets a KV secret of another namespace through a
 // store.
 func cannotSteal(t *testing.T, ns, store, path string) {
 	t.Helper()
@@ -79,7 +79,7 @@ func cannotSteal(t *testing.T, ns, store, path string) {
 }
 
 // TestAccess verifies that a Tenant with its own role is delivered, and that nothing that another
-// namespace can write reads its record.
+// namespace can write reads its KV secret.
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	a, b := namespace(t), namespace(t)
@@ -96,7 +96,7 @@ func TestAccess(t *testing.T) {
 		}
 	}
 
-	// Each store can read its own record, but not the other one.
+	// Each store can read its own KV secret, but not the other one.
 	storeA, storeB := ownStore(t, a), ownStore(t, b)
 	clientA, clientB := loginAs(t, a, storeA), loginAs(t, b, storeB)
 	reads(t, clientA, pathA, 200)
@@ -131,17 +131,17 @@ func TestAccess(t *testing.T) {
 		cannotSteal(t, b, store, pathA)
 	}
 
-	// Retain keeps the record and removes the access. Delete removes both.
+	// Retain keeps the KV secret and removes the access. Delete removes both.
 	remove(t, first)
 	remove(t, second)
 	for _, r := range []string{role(storeA), role(storeB)} {
 		eventually(t, "the access of "+r+" to be deleted", func(ctx context.Context) error { return noAccess(ctx, r) })
 	}
 	if kvMetadata(t, pathA) == nil {
-		t.Error("the retained record was deleted")
+		t.Error("the retained KV secret was deleted")
 	}
 	if kvMetadata(t, pathB) != nil {
-		t.Error("the record still exists")
+		t.Error("the KV secret still exists")
 	}
 }
 
@@ -232,7 +232,8 @@ func TestAccessCorrected(t *testing.T) {
 	create(t, config)
 	create(t, newTenant(ns, "orders", byKubernetes(map[string]any{"baoRef": map[string]any{"name": ns}, "deletionPolicy": "Delete"})))
 	tenantIs(t, ns, "orders", func(u *unstructured.Unstructured) error {
-		if c := condition(u, terdutv1alpha1.TypeAccessReady); c["reason"] != string(openbaov1alpha1.ReasonMountNotFound) && c["reason"] != string(openbaov1alpha1.ReasonPermissionDenied) {
+		if c := condition(u, terdutv1alpha1.TypeAccessReady); c["reason"] != string(openbaov1alpha1.ReasonMountNotFound) &&
+			c["reason"] != string(openbaov1alpha1.ReasonPermissionDenied) {
 			return fmt.Errorf("AccessReady does not report the auth path: %v", c)
 		}
 		return nil
@@ -308,7 +309,7 @@ func logIn(t *testing.T, ns, account, role string) (*api.Client, error) {
 	return c, nil
 }
 
-// reads verifies the status of reading a record.
+// reads verifies the status of reading a KV secret.
 func reads(t *testing.T, c *api.Client, path string, want int) {
 	t.Helper()
 	_, err := c.Logical().ReadWithContext(t.Context(), "kv/data/"+path)

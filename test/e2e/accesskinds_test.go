@@ -32,8 +32,8 @@ type accessKind struct {
 	// path returns the OpenBao path of an object.
 	path string
 	new  func() accessObject
-	// foreign is data of another client, and drifted is a change by another client.
-	foreign map[string]any
+	// unmanaged is data of another client, and drifted is a change by another client.
+	unmanaged map[string]any
 	// field is the field that drifted changes.
 	field string
 	drift any
@@ -47,7 +47,7 @@ var accessKinds = map[string]accessKind{
 			o.Spec.ForProvider.Policy = ptr.To("path \"kv/data/nothing\" {\n  capabilities = [\"read\"]\n}\n")
 			return o
 		},
-		foreign: map[string]any{"policy": "# by another client"}, field: "policy",
+		unmanaged: map[string]any{"policy": "# by another client"}, field: "policy",
 	},
 	"KubernetesAuthRole": {
 		controller: "kubernetesauthrole.access.openbao.terdut.ryuvia.com", path: "auth/kubernetes/role/",
@@ -58,7 +58,8 @@ var accessKinds = map[string]accessKind{
 			f.TokenPolicies, f.TokenTTL, f.TokenBoundCidrs = []*string{ptr.To("none")}, ptr.To[int64](60), []*string{ptr.To("127.0.0.1/32")}
 			return o
 		},
-		foreign: map[string]any{"bound_service_account_names": "x", "bound_service_account_namespaces": "y"}, field: "bound_service_account_namespaces", drift: []string{"elsewhere"},
+		unmanaged: map[string]any{"bound_service_account_names": "x", "bound_service_account_namespaces": "y"}, field: "bound_service_account_namespaces",
+		drift: []string{"elsewhere"},
 	},
 	"AppRole": {
 		controller: "approle.access.openbao.terdut.ryuvia.com", path: "auth/approle/role/",
@@ -67,7 +68,7 @@ var accessKinds = map[string]accessKind{
 			o.Spec.ForProvider.TokenPolicies, o.Spec.ForProvider.SecretIDTTL = []*string{ptr.To("none")}, ptr.To[int64](60)
 			return o
 		},
-		foreign: map[string]any{"token_policies": "theirs"}, field: "secret_id_ttl", drift: 61,
+		unmanaged: map[string]any{"token_policies": "theirs"}, field: "secret_id_ttl", drift: 61,
 	},
 }
 
@@ -108,21 +109,22 @@ func TestAccessKinds(t *testing.T) {
 			path := func(o client.Object) string { return k.path + "terdut." + ns + "." + o.GetName() }
 
 			// This one exists already and belongs to another client.
-			foreign, observed := object("foreign"), object("observed", xpv2.ManagementActionObserve)
-			for _, o := range []client.Object{foreign, observed} {
-				mustBao(t, path(o), k.foreign)
+			unmanaged, observed := object("foreign"), object("observed", xpv2.ManagementActionObserve)
+			for _, o := range []client.Object{unmanaged, observed} {
+				mustBao(t, path(o), k.unmanaged)
 			}
-			was := inOpenBao(t, path(foreign))
-			mine, kept, paused := object("mine"), object("kept", xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate), object("paused")
+			was := inOpenBao(t, path(unmanaged))
+			mine, kept, paused := object("mine"), object("kept", xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate),
+				object("paused")
 			pause(paused)
-			for _, o := range []client.Object{foreign, observed, mine, kept, paused} {
+			for _, o := range []client.Object{unmanaged, observed, mine, kept, paused} {
 				create(t, o)
 			}
 			becomes(t, mine, xpv2.TypeReady, corev1.ConditionTrue, xpv2.ReasonAvailable)
 			becomes(t, kept, xpv2.TypeReady, corev1.ConditionTrue, xpv2.ReasonAvailable)
 			becomes(t, observed, xpv2.TypeReady, corev1.ConditionTrue, xpv2.ReasonAvailable)
 			becomes(t, paused, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcilePaused)
-			if m := becomes(t, foreign, xpv2.TypeReady, corev1.ConditionFalse, openbaov1alpha1.ReasonConflict); !strings.Contains(m, path(foreign)) {
+			if m := becomes(t, unmanaged, xpv2.TypeReady, corev1.ConditionFalse, openbaov1alpha1.ReasonConflict); !strings.Contains(m, path(unmanaged)) {
 				t.Errorf("the conflict message does not have the name: %s", m)
 			}
 			if inOpenBao(t, path(paused)) != nil {
@@ -130,7 +132,7 @@ func TestAccessKinds(t *testing.T) {
 			}
 
 			// When nothing changes, the provider writes nothing.
-			rest := []client.Object{mine, kept, foreign, observed}
+			rest := []client.Object{mine, kept, unmanaged, observed}
 			waitForPolls(t, 2, rest...)
 			versions := map[string]string{}
 			for _, o := range rest {
@@ -173,21 +175,21 @@ func TestAccessKinds(t *testing.T) {
 			// A deletion removes only data of the provider.
 			edit(t, paused, func(o accessObject) { unpause(o) })
 			becomes(t, paused, xpv2.TypeReady, corev1.ConditionTrue, xpv2.ReasonAvailable)
-			for _, o := range []client.Object{foreign, observed, mine, kept} {
+			for _, o := range []client.Object{unmanaged, observed, mine, kept} {
 				remove(t, o)
 			}
-			for _, o := range []client.Object{foreign, observed, mine, kept} {
+			for _, o := range []client.Object{unmanaged, observed, mine, kept} {
 				waitForDeletion(t, o)
 			}
 			if inOpenBao(t, path(mine)) != nil {
 				t.Error("the data still exists")
 			}
-			for _, o := range []client.Object{kept, observed, foreign} {
+			for _, o := range []client.Object{kept, observed, unmanaged} {
 				if inOpenBao(t, path(o)) == nil {
 					t.Errorf("%s was deleted, want it retained", o.GetName())
 				}
 			}
-			if diff := cmp.Diff(was, inOpenBao(t, path(foreign))); diff != "" {
+			if diff := cmp.Diff(was, inOpenBao(t, path(unmanaged))); diff != "" {
 				t.Errorf("data of another client changed: -before, +after:\n%s", diff)
 			}
 

@@ -48,14 +48,14 @@ func TestAdoptionIsPerProviderConfig(t *testing.T) {
 		create(t, o)
 		becomes(t, o, postgresqlv1alpha1.TypeHealthy, corev1.ConditionTrue, "")
 	}
-	before := world(t, name, path)
-	db, record := newDatabase(ns, "orders", name), newRecord(ns, "orders", path)
+	before := snapshot(t, name, path)
+	db, baoSecret := newDatabase(ns, "orders", name), newBaoSecret(ns, "orders", path)
 	create(t, db)
-	create(t, record)
-	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, record)
+	create(t, baoSecret)
+	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, baoSecret)
 	reconcile(t, 2, ns)
-	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, record)
-	if diff := before.changes(world(t, name, path)); len(diff) > 0 {
+	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, baoSecret)
+	if diff := before.changes(snapshot(t, name, path)); len(diff) > 0 {
 		t.Errorf("an adoption in another provider config changed %q", diff)
 	}
 
@@ -82,14 +82,14 @@ func TestAdoptionIsPerProviderConfig(t *testing.T) {
 	}
 
 	// With the adoption in the right provider config, the Tenant gets the data.
-	for _, o := range []client.Object{db, record} {
+	for _, o := range []client.Object{db, baoSecret} {
 		remove(t, o)
 		waitForDeletion(t, o)
 	}
-	db, record = newDatabase(ns, "orders", name), newRecord(ns, "orders", path)
+	db, baoSecret = newDatabase(ns, "orders", name), newBaoSecret(ns, "orders", path)
 	db.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "own"}
-	record.Spec.ProviderConfigReference = db.Spec.ProviderConfigReference
+	baoSecret.Spec.ProviderConfigReference = db.Spec.ProviderConfigReference
 	create(t, db)
-	create(t, record)
-	bothReady(t, db, record)
+	create(t, baoSecret)
+	bothReady(t, db, baoSecret)
 }

@@ -25,7 +25,9 @@ func TestAuthToken(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	newToken := func() string {
-		s, err := p.Plane.OpenBao.Root().Auth().Token().CreateOrphanWithContext(t.Context(), &api.TokenCreateRequest{Policies: []string{product.Provider}, Period: "30s"})
+		s, err := p.Plane.OpenBao.Root().Auth().Token().CreateOrphanWithContext(t.Context(), &api.TokenCreateRequest{
+			Policies: []string{product.Provider}, Period: "30s",
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -23,11 +23,11 @@ func TestPermanentError(t *testing.T) {
 	ns := namespace(t)
 	bao := observedBao(t, ns)
 	path := "permanent/" + ns
-	record := newRecord(ns, "orders", path)
-	record.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "observed"}
-	record.Spec.ForProvider.Mount = ptr.To("nowhere")
-	create(t, record)
-	becomes(t, record, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
+	baoSecret := newBaoSecret(ns, "orders", path)
+	baoSecret.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "observed"}
+	baoSecret.Spec.ForProvider.Mount = ptr.To("nowhere")
+	create(t, baoSecret)
+	becomes(t, baoSecret, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
 
 	// The back-off grows up to one minute. After 50 seconds without an attempt, it has almost
 	// reached that.
@@ -45,5 +45,5 @@ func TestPermanentError(t *testing.T) {
 	if c := bao.about(path, append(writing, http.MethodGet)...); len(c) < 5 || len(c) > 20 {
 		t.Errorf("%d calls, want one for each attempt", len(c))
 	}
-	edit(t, record, func(s *openbaov1alpha1.BaoSecret) { s.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionRetain })
+	edit(t, baoSecret, func(s *openbaov1alpha1.BaoSecret) { s.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionRetain })
 }

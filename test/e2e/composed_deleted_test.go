@@ -26,7 +26,7 @@ func TestComposedDeletedByHand(t *testing.T) {
 			create(t, newTenant(ns, "orders", map[string]any{"deletionPolicy": "Delete"}))
 			u := waitUntilIdle(t, ns, "orders")
 			data := secretData(t, ns, "orders-db")
-			before := outsideOf(t, c, u)
+			before := externalResourcesOf(t, c, u)
 
 			o := find(t, ns)
 			old := o.GetUID()
@@ -43,7 +43,7 @@ func TestComposedDeletedByHand(t *testing.T) {
 			// The Tenant can still be Ready from before, so wait for the new object.
 			waitUntilReady(t, ns, kind, o)
 			recorded(t, tenantReady(t, ns, "orders"))
-			if diff := cmp.Diff(before, outsideOf(t, c, u)); diff != "" {
+			if diff := cmp.Diff(before, externalResourcesOf(t, c, u)); diff != "" {
 				t.Errorf("the servers changed: -before +after:\n%s", diff)
 			}
 			samePassword(t, "after the deletion", data["password"], secretData(t, ns, "orders-db")["password"])

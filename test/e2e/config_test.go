@@ -48,8 +48,8 @@ func (m *manager) alter(t *testing.T, password string) {
 	sql(t, "ALTER ROLE "+pgx.Identifier{m.role}.Sanitize()+" PASSWORD '"+password+"'")
 }
 
-// tell changes the password in the Secret.
-func (m *manager) tell(t *testing.T, password string) {
+// updateSecret changes the password in the Secret.
+func (m *manager) updateSecret(t *testing.T, password string) {
 	t.Helper()
 	edit(t, m.secret, func(s *corev1.Secret) {
 		s.Data, s.StringData = nil, map[string]string{"username": m.role, "password": password}
@@ -84,15 +84,16 @@ func TestConfigInUse(t *testing.T) {
 		LocalSecretKeySelector: commonv1alpha1.LocalSecretKeySelector{Name: "openbao-provider", Key: "token"}, Namespace: local.SystemNamespace,
 	}}
 
-	byLocal, byCluster, record := newDatabase(ns, "local", named(ns)+"_local"), newDatabase(ns, "cluster", named(ns)+"_cluster"), newRecord(ns, "record", "inuse/"+ns)
+	byLocal, byCluster, baoSecret := newDatabase(ns, "local", named(ns)+"_local"), newDatabase(ns, "cluster", named(ns)+"_cluster"),
+		newBaoSecret(ns, "record", "inuse/"+ns)
 	byLocal.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "own"}
 	byCluster.Spec.ProviderConfigReference.Name = ns
-	record.Spec.ProviderConfigReference.Name = ns
+	baoSecret.Spec.ProviderConfigReference.Name = ns
 	byLocal.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
 	byCluster.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
-	record.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
+	baoSecret.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
 
-	configs := map[conditioned]conditioned{own: byLocal, cluster: byCluster, bao: record}
+	configs := map[conditioned]conditioned{own: byLocal, cluster: byCluster, bao: baoSecret}
 	for config, user := range configs {
 		create(t, config)
 		becomes(t, config, postgresqlv1alpha1.TypeHealthy, corev1.ConditionTrue, postgresqlv1alpha1.ReasonProbed)
@@ -123,7 +124,7 @@ func TestConfigInUse(t *testing.T) {
 		waitForDeletion(t, config)
 	}
 	for _, name := range []string{"_local", "_cluster"} {
-		if left := world(t, named(ns)+name, "inuse/"+ns); len(left) > 0 {
+		if left := snapshot(t, named(ns)+name, "inuse/"+ns); len(left) > 0 {
 			t.Errorf("data is left: %q", left.changes(facts{}))
 		}
 	}
@@ -134,17 +135,17 @@ func waitUntilApplied(t *testing.T, user client.Object) {
 	t.Helper()
 	eventually(t, "a change with a provider config that is being deleted", func(ctx context.Context) error {
 		if d, ok := user.(*postgresqlv1alpha1.PGDatabase); ok {
-			if world(t, *d.Spec.ForProvider.Database, "none")["database/datconnlimit"] == "9" {
+			if snapshot(t, *d.Spec.ForProvider.Database, "none")["database/datconnlimit"] == "9" {
 				return nil
 			}
 			return errors.New("the database has the old connection limit")
 		}
 		f := facts{}
-		f.record(t, user.(*openbaov1alpha1.BaoSecret).Spec.ForProvider.Path)
+		f.baoSecret(t, user.(*openbaov1alpha1.BaoSecret).Spec.ForProvider.Path)
 		if f["record/metadata/current_version"] == "2" {
 			return nil
 		}
-		return errors.New("the record has the old version")
+		return errors.New("the KV secret has the old version")
 	})
 }
 
@@ -167,7 +168,7 @@ func TestCredentialRotation(t *testing.T) {
 
 	// A wrong password is reported without its value, and the data does not change.
 	wrong := "p@ss/w%rd " + rand.Text()
-	m.tell(t, wrong)
+	m.updateSecret(t, wrong)
 	message := becomes(t, pc, postgresqlv1alpha1.TypeHealthy, corev1.ConditionFalse, postgresqlv1alpha1.ReasonLoginRejected)
 	if !strings.Contains(message, m.role) && !strings.Contains(message, "password") {
 		t.Errorf("the message does not say what was rejected")
@@ -177,7 +178,7 @@ func TestCredentialRotation(t *testing.T) {
 	// The provider uses a new password without a restart.
 	right := rand.Text()
 	m.alter(t, right)
-	m.tell(t, right)
+	m.updateSecret(t, right)
 	becomes(t, pc, postgresqlv1alpha1.TypeHealthy, corev1.ConditionTrue, postgresqlv1alpha1.ReasonProbed)
 	becomes(t, db, xpv2.TypeReady, corev1.ConditionTrue, "")
 	for i, now := range p.Runtime.Instances() {
@@ -191,7 +192,7 @@ func TestCredentialRotation(t *testing.T) {
 	remove(t, m.secret)
 	becomes(t, pc, postgresqlv1alpha1.TypeHealthy, corev1.ConditionFalse, postgresqlv1alpha1.ReasonConfigNotReady)
 	deleteNamespace(t, ns)
-	if left := world(t, named(ns), "none"); len(left) > 0 {
+	if left := snapshot(t, named(ns), "none"); len(left) > 0 {
 		t.Errorf("data is left: %q", left.changes(facts{}))
 	}
 }
@@ -213,7 +214,7 @@ func TestOrphan(t *testing.T) {
 	db.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
 	create(t, db)
 	becomes(t, db, xpv2.TypeReady, corev1.ConditionTrue, "")
-	before := world(t, named(ns), "none")
+	before := snapshot(t, named(ns), "none")
 
 	edit(t, pc, func(pc *postgresqlv1alpha1.ProviderConfig) { pc.Spec.Port = 1 })
 	becomes(t, pc, postgresqlv1alpha1.TypeHealthy, corev1.ConditionFalse, postgresqlv1alpha1.ReasonInstanceUnreachable)
@@ -221,12 +222,12 @@ func TestOrphan(t *testing.T) {
 	becomes(t, db, postgresqlv1alpha1.TypeDatabaseReady, corev1.ConditionUnknown, postgresqlv1alpha1.ReasonDegraded)
 	reconcile(t, 2, ns)
 	if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(db), db); err != nil {
-		t.Fatalf("a PGDatabase with data to delete was released: %v", err)
+		t.Fatalf("a PGDatabase with data to delete was orphaned: %v", err)
 	}
 	edit(t, db, func(db *postgresqlv1alpha1.PGDatabase) { db.Spec.ManagementPolicies = noDelete })
 	waitForDeletion(t, db)
-	if diff := before.changes(world(t, named(ns), "none")); len(diff) > 0 {
-		t.Errorf("the release changed %q", diff)
+	if diff := before.changes(snapshot(t, named(ns), "none")); len(diff) > 0 {
+		t.Errorf("orphaning changed %q", diff)
 	}
 	if !logsIn(t, named(ns), named(ns), password) {
 		t.Error("the owner's password does not work")

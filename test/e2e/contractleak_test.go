@@ -16,7 +16,9 @@ func TestContractLeak(t *testing.T) {
 	ns := namespace(t)
 	// The value violates all formats and has characters that each encoding writes differently.
 	value := "S3ntinel " + ns + "/{\"not\" json%zz&<é>\n"
-	writeSecret(t, ns, map[string]string{"a": value, "b": value, "c": value, "d": value, "e": value, "f": value}, map[string]string{"terdut.ryuvia.com/rotated-at": "not a time"})
+	writeSecret(t, ns, map[string]string{"a": value, "b": value, "c": value, "d": value, "e": value, "f": value}, map[string]string{
+		"terdut.ryuvia.com/rotated-at": "not a time",
+	})
 	u := contract(t, ns, `  requiredKeys:
   - {name: a, format: JSON}
   - {name: b, format: URI}

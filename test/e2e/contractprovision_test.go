@@ -31,7 +31,7 @@ func provisioned(issuer, trigger string) string {
 `
 }
 
-// contractPath returns the path of the record of a contract.
+// contractPath returns the path of the KV secret of a contract.
 func contractPath(u *unstructured.Unstructured) string {
 	return "contracts/" + u.GetNamespace() + "/" + u.GetName()
 }
@@ -68,7 +68,7 @@ func composesOnly(t *testing.T, ns string, secrets ...string) {
 }
 
 // TestProvisionedContract verifies the life of a Secret that is created for a contract, and of its
-// record.
+// KV secret.
 func TestProvisionedContract(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
@@ -82,7 +82,7 @@ func TestProvisionedContract(t *testing.T) {
 		t.Errorf("Crossplane throttles the contract: Responsive is %s", got)
 	}
 	if url := status(u, "kvURL"); !strings.HasSuffix(url, "/data/"+contractPath(u)) {
-		t.Errorf("the record is at %q", url)
+		t.Errorf("the KV secret is at %q", url)
 	}
 
 	// The constant and the generated value change independently.
@@ -98,16 +98,16 @@ func TestProvisionedContract(t *testing.T) {
 		t.Error("a new trigger did not change the generated value")
 	}
 
-	// The Secret is deleted with the contract, but the record stays.
+	// The Secret is deleted with the contract, but the KV secret stays.
 	remove(t, u)
 	waitForDeletion(t, u)
 	composesOnly(t, ns)
 	custom, _ := kvMetadata(t, contractPath(u))["custom_metadata"].(map[string]any)
 	if custom["terdut-retained"] != "true" {
-		t.Fatalf("the record is not retained: %v", custom)
+		t.Fatalf("the KV secret is not retained: %v", custom)
 	}
 
-	// A new contract with the same name gets the record only after an administrator allows it.
+	// A new contract with the same name gets the KV secret only after an administrator allows it.
 	again := contract(t, ns, provisioned(other, "two"))
 	says(t, again, "Provisioned", "False Conflict")
 	if m := fmt.Sprint(condition(again, "Provisioned")["message"]); !strings.Contains(m, string(u.GetUID())) {
@@ -126,7 +126,7 @@ func TestProvisionedContract(t *testing.T) {
 	t.Cleanup(func() { change(t, types.NamespacedName{Name: "default"}, bao, func() { bao.Spec.Adoptions = nil }) })
 	says(t, again, "Satisfied", "True RulesSatisfied")
 	if !bytes.Equal(rotated, generatedValue(t, ns, other)) {
-		t.Error("the new contract has another value than the record")
+		t.Error("the new contract has another value than the KV secret")
 	}
 }
 
@@ -143,7 +143,7 @@ func composesSecret(t *testing.T, ns string, want bool) {
 }
 
 // TestProvisionKeepsExistingSecret verifies that an existing Secret is not changed, and that no
-// record is written for it.
+// KV secret is written for it.
 func TestProvisionKeepsExistingSecret(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
@@ -160,7 +160,7 @@ func TestProvisionKeepsExistingSecret(t *testing.T) {
 	}
 	composesOnly(t, ns, s.Name)
 	if kvMetadata(t, contractPath(u)) != nil {
-		t.Error("a record was written")
+		t.Error("a KV secret was written")
 	}
 
 	// After the other Secret is deleted, the contract gets its own.
@@ -168,7 +168,7 @@ func TestProvisionKeepsExistingSecret(t *testing.T) {
 	says(t, u, "Satisfied", "True RulesSatisfied")
 	value := generatedValue(t, ns, issuer)
 
-	// Without provision, the Secret is deleted. The record stays.
+	// Without provision, the Secret is deleted. The KV secret stays.
 	change(t, client.ObjectKeyFromObject(u), u, func() { unstructured.RemoveNestedField(u.Object, "spec", "provision") })
 	says(t, u, "Satisfied", "False SecretNotFound")
 	says(t, u, "Provisioned", "True NotConfigured")
@@ -176,11 +176,11 @@ func TestProvisionKeepsExistingSecret(t *testing.T) {
 	u = contract(t, ns, provisioned(issuer, "one"))
 	says(t, u, "Satisfied", "True RulesSatisfied")
 	if !bytes.Equal(value, generatedValue(t, ns, issuer)) {
-		t.Error("the new Secret has another value than the record")
+		t.Error("the new Secret has another value than the KV secret")
 	}
 }
 
-// TestProvisionedResourcesAreRecreated verifies that deleted parts of a provisioned Secret are recreated with the
+// TestProvisionedResourcesAreRecreated verifies that deleted composed resources of a provisioned Secret are recreated with the
 // same values.
 func TestProvisionedResourcesAreRecreated(t *testing.T) {
 	t.Parallel()
@@ -224,7 +224,7 @@ func TestProvisionedResourcesAreRecreated(t *testing.T) {
 	}
 }
 
-// TestProvisionKeyOfOthers verifies that a value that was written to the record by another client
+// TestProvisionKeyOfOthers verifies that a value that was written to the KV secret by another client
 // is delivered.
 func TestProvisionKeyOfOthers(t *testing.T) {
 	t.Parallel()
@@ -239,13 +239,13 @@ func TestProvisionKeyOfOthers(t *testing.T) {
 	token := rand.Text()
 	kv := p.Plane.OpenBao.Root().KVv2(openbao.Mount)
 	if _, err := kv.Patch(t.Context(), contractPath(u), map[string]any{"api-token": token}); err != nil {
-		t.Fatalf("cannot add a key to the record: %v", err)
+		t.Fatalf("cannot add a key to the KV secret: %v", err)
 	}
 	says(t, u, "Satisfied", "True RulesSatisfied")
 	u = contract(t, ns, spec("https://b.example.org"))
 	says(t, u, "Satisfied", "True RulesSatisfied")
 	data := secretData(t, ns, "orders-db")
 	if string(data["api-token"]) != token || string(data["issuer"]) != "https://b.example.org" {
-		t.Error("the Secret does not match the record")
+		t.Error("the Secret does not match the KV secret")
 	}
 }

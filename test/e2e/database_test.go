@@ -63,20 +63,20 @@ func TestOpenSessions(t *testing.T) {
 	}
 	edit(t, held, func(db *postgresqlv1alpha1.PGDatabase) { db.Spec.ForProvider.TerminateConnections = true })
 	waitForDeletion(t, held)
-	if left := world(t, name, "none"); len(left) > 0 || first.Ping(t.Context()) == nil {
+	if left := snapshot(t, name, "none"); len(left) > 0 || first.Ping(t.Context()) == nil {
 		t.Errorf("data or a session is left: %q", left.changes(facts{}))
 	}
 
 	sql(t, "DROP DATABASE "+ident(named(ns)+"_byhand"), "DROP ROLE "+ident(named(ns)+"_byhand"))
 	remove(t, byHand)
 	waitForDeletion(t, byHand)
-	if left := world(t, named(ns)+"_byhand", "none"); len(left) > 0 {
+	if left := snapshot(t, named(ns)+"_byhand", "none"); len(left) > 0 {
 		t.Errorf("data is left: %q", left.changes(facts{}))
 	}
 }
 
 // TestTwoNamesOfOneServer verifies that two provider configs with different names for one server
-// share the registry and the records.
+// share the registry and the KV secrets.
 func TestTwoNamesOfOneServer(t *testing.T) {
 	t.Parallel()
 	winner, loser := namespace(t), namespace(t)
@@ -97,15 +97,15 @@ func TestTwoNamesOfOneServer(t *testing.T) {
 	name, path := named(winner), "two/"+winner
 	password := passwordSecret(t, winner, "password")
 	passwordSecret(t, loser, "password")
-	first, record := ownPair(winner, "first", winner, name, path)
+	first, baoSecret := ownPair(winner, "first", winner, name, path)
 	second, recordSecond := ownPair(loser, "second", loser, name, path)
-	first.Spec.ForProvider.DeletionPolicy, record.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
+	first.Spec.ForProvider.DeletionPolicy, baoSecret.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
 	second.Spec.ForProvider.DeletionPolicy, recordSecond.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
 	second.Spec.ForProvider.TerminateConnections = true
 	create(t, first)
-	create(t, record)
-	bothReady(t, first, record)
-	before := world(t, name, path)
+	create(t, baoSecret)
+	bothReady(t, first, baoSecret)
+	before := snapshot(t, name, path)
 	create(t, second)
 	create(t, recordSecond)
 	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, second, recordSecond)
@@ -113,7 +113,7 @@ func TestTwoNamesOfOneServer(t *testing.T) {
 		remove(t, o)
 		waitForDeletion(t, o)
 	}
-	if diff := before.changes(world(t, name, path)); len(diff) > 0 {
+	if diff := before.changes(snapshot(t, name, path)); len(diff) > 0 {
 		t.Errorf("the second object changed data of the first one: %q", diff)
 	}
 	if !logsIn(t, name, name, password) {
@@ -138,7 +138,7 @@ func TestPasswordMissing(t *testing.T) {
 	if s := db.GetCondition(xpv2.TypeSynced); s.Status != corev1.ConditionTrue {
 		t.Errorf("waiting is reported as an error: %s", s.Message)
 	}
-	if f := world(t, name, "none"); len(f) > 0 {
+	if f := snapshot(t, name, "none"); len(f) > 0 {
 		t.Errorf("data was written without a password: %q", f.changes(facts{}))
 	}
 	const password = "the first one"
@@ -148,7 +148,7 @@ func TestPasswordMissing(t *testing.T) {
 	if w := warnings(t, db); len(w) > 0 {
 		t.Errorf("unexpected warnings while waiting: %q", w)
 	}
-	before := world(t, name, "none")
+	before := snapshot(t, name, "none")
 
 	for what, how := range map[string]func(*corev1.Secret){
 		"KeyAbsent": func(s *corev1.Secret) { s.Data = map[string][]byte{"other": []byte("x")} },
@@ -173,11 +173,11 @@ func TestPasswordMissing(t *testing.T) {
 	if !logsIn(t, name, name, password) {
 		t.Error("Deleted: the old password does not work")
 	}
-	same(t, "without its Secret", before, world(t, name, "none"), "role/rolpassword", "role/rolcanlogin")
+	same(t, "without its Secret", before, snapshot(t, name, "none"), "role/rolpassword", "role/rolcanlogin")
 	again := &corev1.Secret{}
 	again.Namespace, again.Name = ns, "password"
 	fill(again)
 	create(t, again)
 	bothReady(t, db)
-	same(t, "with its Secret again", before, world(t, name, "none"), "role/rolpassword")
+	same(t, "with its Secret again", before, snapshot(t, name, "none"), "role/rolpassword")
 }

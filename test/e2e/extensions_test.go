@@ -61,7 +61,8 @@ func TestExtensions(t *testing.T) {
 	exec(t, app, "SELECT h -> 'a' FROM bags")
 	// Without a version, the extension is not upgraded. An installed extension cannot be removed.
 	set(`{"name":"hstore"},{"name":"pg_trgm"},{"name":"pg_stat_statements"}`)
-	if err := p.Client.Patch(t.Context(), u.DeepCopy(), client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"extensions":[{"name":"pg_trgm"}]}}`))); err == nil {
+	if err := p.Client.Patch(t.Context(), u.DeepCopy(),
+		client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"extensions":[{"name":"pg_trgm"}]}}`))); err == nil {
 		t.Error("an installed extension was removed from the spec")
 	}
 	tenantIs(t, ns, "orders", func(u *unstructured.Unstructured) error {

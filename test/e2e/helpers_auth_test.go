@@ -104,7 +104,7 @@ func localBao(ns, name, role string) *openbaov1alpha1.ProviderConfig {
 func newBaoSecretWith(t *testing.T, ns string, config conditioned) *openbaov1alpha1.BaoSecret {
 	t.Helper()
 	becomes(t, config, openbaov1alpha1.TypeHealthy, corev1.ConditionTrue, openbaov1alpha1.ReasonProbed)
-	s := newRecord(ns, config.GetName(), "auth/"+ns+"/"+config.GetName())
+	s := newBaoSecret(ns, config.GetName(), "auth/"+ns+"/"+config.GetName())
 	kind := "ClusterProviderConfig"
 	if config.GetNamespace() != "" {
 		kind = "ProviderConfig"
@@ -181,13 +181,13 @@ func replaceTokens(t *testing.T, s *openbaov1alpha1.BaoSecret, role, account str
 	rotateBaoSecret(t, s)
 }
 
-// deleteBaoSecret deletes a BaoSecret with its record, and its provider config.
+// deleteBaoSecret deletes a BaoSecret with its KV secret, and its provider config.
 func deleteBaoSecret(t *testing.T, s *openbaov1alpha1.BaoSecret, config client.Object) {
 	t.Helper()
 	remove(t, s)
 	waitForDeletion(t, s)
 	if kvMetadata(t, s.Spec.ForProvider.Path) != nil {
-		t.Errorf("the record of %s still exists", s.Name)
+		t.Errorf("the KV secret of %s still exists", s.Name)
 	}
 	remove(t, config)
 	waitForDeletion(t, config)

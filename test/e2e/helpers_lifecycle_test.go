@@ -113,8 +113,8 @@ func (h *history) end() *history {
 	return h
 }
 
-// outside is what exists for a Tenant on PostgreSQL and OpenBao. It contains no secret values.
-type outside struct {
+// externalResources is what exists for a Tenant on PostgreSQL and OpenBao. It contains no secret values.
+type externalResources struct {
 	DatabaseOID, RoleOID uint32
 	// RoleRow and DatabaseRow are the row versions in the system catalogs. They change with the
 	// object, also with its password.
@@ -122,10 +122,10 @@ type outside struct {
 	KVVersion, KVVersions int
 }
 
-// outsideOf returns what exists for a Tenant.
-func outsideOf(t *testing.T, c *pgx.Conn, u *unstructured.Unstructured) outside {
+// externalResourcesOf returns what exists for a Tenant.
+func externalResourcesOf(t *testing.T, c *pgx.Conn, u *unstructured.Unstructured) externalResources {
 	t.Helper()
-	o := outside{}
+	o := externalResources{}
 	err := c.QueryRow(t.Context(), "SELECT oid, xmin::text FROM pg_database WHERE datname = $1", status(u, "database")).Scan(&o.DatabaseOID, &o.DatabaseRow)
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		t.Fatalf("cannot query database: %v", err)
@@ -158,17 +158,17 @@ func registryRows(t *testing.T, u *unstructured.Unstructured) []row {
 	return rows
 }
 
-// kvPath returns the path of a Tenant's record.
+// kvPath returns the path of a Tenant's KV secret.
 func kvPath(u *unstructured.Unstructured) string {
 	return "tenants/" + u.GetNamespace() + "/" + u.GetName()
 }
 
-// kvMetadata returns the metadata of a record, or nil.
+// kvMetadata returns the metadata of a KV secret, or nil.
 func kvMetadata(t *testing.T, path string) map[string]any {
 	t.Helper()
 	s, err := p.Plane.OpenBao.Root().Logical().ReadWithContext(t.Context(), openbao.Mount+"/metadata/"+path)
 	if err != nil {
-		t.Fatalf("cannot read metadata of record %q: %v", path, err)
+		t.Fatalf("cannot read metadata of KV secret %q: %v", path, err)
 	}
 	if s == nil {
 		return nil
@@ -176,11 +176,11 @@ func kvMetadata(t *testing.T, path string) map[string]any {
 	return s.Data
 }
 
-// kvPassword returns the password of a record. It must not be printed.
+// kvPassword returns the password of a KV secret. It must not be printed.
 func kvPassword(ctx context.Context, path string) (string, error) {
 	s, err := p.Plane.OpenBao.Root().Logical().ReadWithContext(ctx, openbao.Mount+"/data/"+path)
 	if err != nil {
-		return "", fmt.Errorf("cannot read record %q: %w", path, err)
+		return "", fmt.Errorf("cannot read KV secret %q: %w", path, err)
 	}
 	if s == nil {
 		return "", fmt.Errorf("record %q does not exist", path)

@@ -16,9 +16,9 @@ import (
 	"github.com/ryuvia/provider-terdut/test/terdutserver"
 )
 
-// A callServer is an on-call server outside the cluster with the users alice and bob, and a
+// An externalServer is an on-call server outside the cluster with the users alice and bob, and a
 // ProviderConfig that Teams of all namespaces can use.
-type callServer struct {
+type externalServer struct {
 	*terdutserver.Server
 
 	namespace string
@@ -26,13 +26,13 @@ type callServer struct {
 	account int64
 }
 
-func newCallServer(t *testing.T) *callServer {
+func newExternalServer(t *testing.T) *externalServer {
 	t.Helper()
 	srv, err := terdutserver.Start(terdutserver.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &callServer{Server: srv}
+	s := &externalServer{Server: srv}
 	// Namespaces must be deleted before the server stops.
 	t.Cleanup(srv.Close)
 	s.namespace = namespace(t)
@@ -66,7 +66,7 @@ func newCallServer(t *testing.T) *callServer {
 }
 
 // state returns the state of the server. Repeated checks can use it.
-func (s *callServer) state(t *testing.T) *terdutserver.State {
+func (s *externalServer) state(t *testing.T) *terdutserver.State {
 	t.Helper()
 	st, err := s.Snapshot(context.Background())
 	if err != nil {
@@ -76,7 +76,7 @@ func (s *callServer) state(t *testing.T) *terdutserver.State {
 }
 
 // revoke revokes the keys of the provider config's account.
-func (s *callServer) revoke(t *testing.T) {
+func (s *externalServer) revoke(t *testing.T) {
 	t.Helper()
 	if err := s.Edit(t.Context(), func(st *terdutserver.State) {
 		st.Keys = slices.DeleteFunc(st.Keys, func(k terdutserver.Key) bool { return k.AccountID == s.account })
@@ -86,7 +86,7 @@ func (s *callServer) revoke(t *testing.T) {
 }
 
 // team creates a Team.
-func (s *callServer) team(t *testing.T, ns, name string) *oncallv1alpha1.Team {
+func (s *externalServer) team(t *testing.T, ns, name string) *oncallv1alpha1.Team {
 	t.Helper()
 	display := name + " of " + ns
 	o := &oncallv1alpha1.Team{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
@@ -112,13 +112,17 @@ func newPolicy(ns, team string) *oncallv1alpha1.EscalationPolicy {
 
 func newSwitch(ns, team, name string) *oncallv1alpha1.DeadmanSwitch {
 	o := &oncallv1alpha1.DeadmanSwitch{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
-	o.Spec.ForProvider = oncallv1alpha1.DeadmanSwitchParameters{TeamParameters: ofTeam(team), Name: &name, Matcher: "alertname=Watchdog", Timeout: "15m", Severity: "critical"}
+	o.Spec.ForProvider = oncallv1alpha1.DeadmanSwitchParameters{
+		TeamParameters: ofTeam(team), Name: &name, Matcher: "alertname=Watchdog", Timeout: "15m", Severity: "critical",
+	}
 	return o
 }
 
 func newIntegration(ns, team, name string) *oncallv1alpha1.Integration {
 	o := &oncallv1alpha1.Integration{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
-	o.Spec.ForProvider = oncallv1alpha1.IntegrationParameters{TeamParameters: ofTeam(team), Kind: oncallv1alpha1.IntegrationKindAlertmanager, SecretName: name + "-webhook"}
+	o.Spec.ForProvider = oncallv1alpha1.IntegrationParameters{
+		TeamParameters: ofTeam(team), Kind: oncallv1alpha1.IntegrationKindAlertmanager, SecretName: name + "-webhook",
+	}
 	return o
 }
 

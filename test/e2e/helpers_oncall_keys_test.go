@@ -62,8 +62,8 @@ func (k *onCallKeys) all() map[string]onCallKey {
 	return maps.Clone(k.keys)
 }
 
-// A talkativeServer is an on-call server that records all keys, and can repeat them in errors.
-type talkativeServer struct {
+// An echoServer is an on-call server that records all keys, and can repeat them in errors.
+type echoServer struct {
 	*terdutserver.Server
 
 	url  string
@@ -74,10 +74,10 @@ type talkativeServer struct {
 	refused map[string]int
 }
 
-func newTalkativeServer(t *testing.T, keys *onCallKeys) *talkativeServer {
+func newEchoServer(t *testing.T, keys *onCallKeys) *echoServer {
 	t.Helper()
 	h := httptest.NewUnstartedServer(nil)
-	s := &talkativeServer{keys: keys, url: "http://" + h.Listener.Addr().String(), refused: map[string]int{}}
+	s := &echoServer{keys: keys, url: "http://" + h.Listener.Addr().String(), refused: map[string]int{}}
 	s.Server = terdutserver.New(terdutserver.Options{BaseURL: s.url})
 	h.Config.Handler = s
 	h.Start()
@@ -86,7 +86,7 @@ func newTalkativeServer(t *testing.T, keys *onCallKeys) *talkativeServer {
 }
 
 // ServeHTTP implements http.Handler.
-func (s *talkativeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *echoServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	sent := []byte(r.Header.Get("Authorization"))
 	s.keys.add(sent, onCallKey{kind: accountKey, seen: "came with " + r.Method})
 	s.mu.Lock()
@@ -115,7 +115,7 @@ func (s *talkativeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(w, bytes.NewReader(a.Body.Bytes()))
 }
 
-func (s *talkativeServer) values() (v []string) {
+func (s *echoServer) values() (v []string) {
 	for k := range s.keys.all() {
 		v = append(v, k)
 	}
@@ -123,14 +123,14 @@ func (s *talkativeServer) values() (v []string) {
 }
 
 // repeat makes the server reject writes with an error that contains all keys.
-func (s *talkativeServer) repeat(on bool) {
+func (s *echoServer) repeat(on bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.repeats = on
 }
 
 // refusals returns how many writes were rejected, by method and path.
-func (s *talkativeServer) refusals() map[string]int {
+func (s *echoServer) refusals() map[string]int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return maps.Clone(s.refused)

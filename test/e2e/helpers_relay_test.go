@@ -119,13 +119,13 @@ func (r *functionRelay) serve(t *testing.T, target, serverSecret string) string 
 		t.Helper()
 		c, err := tls.X509KeyPair(data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey])
 		if err != nil {
-			t.Fatal("cannot use a certificate of the plane")
+			t.Fatal("cannot use a certificate of the control plane")
 		}
 		return c
 	}
 	ca := x509.NewCertPool()
 	if !ca.AppendCertsFromPEM(crossplane["ca.crt"]) {
-		t.Fatal("cannot use the plane's certificate authority")
+		t.Fatal("cannot use the control plane's certificate authority")
 	}
 	to := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "https", Host: target})
 	to.Transport = &http.Transport{

@@ -94,11 +94,11 @@ func (s *sampler) end() {
 	<-s.done
 }
 
-// versionOf returns the current version of a record.
+// versionOf returns the current version of a KV secret.
 func versionOf(ctx context.Context, path string) (int, error) {
 	m, err := p.Plane.OpenBao.Root().Logical().ReadWithContext(ctx, openbao.Mount+"/metadata/"+path)
 	if err != nil || m == nil {
-		return 0, fmt.Errorf("cannot read metadata of record %q: %w", path, err)
+		return 0, fmt.Errorf("cannot read metadata of KV secret %q: %w", path, err)
 	}
 	return number(m.Data["current_version"]), nil
 }

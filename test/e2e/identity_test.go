@@ -22,7 +22,7 @@ func TestIdentityChanged(t *testing.T) {
 	create(t, db)
 	bothReady(t, db)
 
-	identity := world(t, name, "none")["registry/database.server_identity"]
+	identity := snapshot(t, name, "none")["registry/database.server_identity"]
 	inDatabase(t, registry, "UPDATE terdut_registry.object SET server_identity = '1' WHERE name = '"+name+"'")
 	notReadyFor(t, postgresqlv1alpha1.ReasonIdentityChanged, db)
 	inDatabase(t, registry, "UPDATE terdut_registry.object SET server_identity = '"+strings.Trim(identity, `"`)+"' WHERE name = '"+name+"'")
@@ -55,23 +55,24 @@ func TestControlPlaneRestored(t *testing.T) {
 	name, path, old := named(ns), "restored/"+ns, "old-"+ns
 	password := passwordSecret(t, ns, "password")
 	passwordSecret(t, other, "password")
-	db, record := ownPair(ns, "orders", ns, name, path)
+	db, baoSecret := ownPair(ns, "orders", ns, name, path)
 	create(t, db)
-	create(t, record)
-	bothReady(t, db, record)
+	create(t, baoSecret)
+	bothReady(t, db, baoSecret)
 	// The data has the marks of another control plane and other uids. A backup does not have the
 	// status.
-	inDatabase(t, registry, fmt.Sprintf("UPDATE terdut_registry.object SET control_plane = '%s', owner_uid = 'old-uid', holder = 'old-uid' WHERE name = '%s'", old, name))
+	inDatabase(t, registry, fmt.Sprintf("UPDATE terdut_registry.object SET control_plane = '%s', owner_uid = 'old-uid', holder "+
+		"= 'old-uid' WHERE name = '%s'", old, name))
 	tags, _ := kvMetadata(t, path)["custom_metadata"].(map[string]any)
 	plane := tags["terdut-control-plane"]
 	tags["terdut-control-plane"], tags["terdut-owner-uid"], tags["terdut-holder"] = old, "old-uid", "old-uid"
 	kvWrite(t, "metadata", path, map[string]any{"custom_metadata": tags})
-	before := world(t, name, path)
+	before := snapshot(t, name, path)
 
-	elsewhere, recordElsewhere := ownPair(other, "orders", ns, name, path)
+	elsewhere, kvElsewhere := ownPair(other, "orders", ns, name, path)
 	create(t, elsewhere)
-	create(t, recordElsewhere)
-	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, record, elsewhere, recordElsewhere)
+	create(t, kvElsewhere)
+	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, baoSecret, elsewhere, kvElsewhere)
 	consent := func(from string) {
 		t.Helper()
 		allow(t, pg, func(pc *postgresqlv1alpha1.ClusterProviderConfig) {
@@ -83,18 +84,18 @@ func TestControlPlaneRestored(t *testing.T) {
 	}
 	consent("another")
 	reconcile(t, 2, ns)
-	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, record)
-	if diff := before.changes(world(t, name, path)); len(diff) > 0 {
+	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, db, baoSecret)
+	if diff := before.changes(snapshot(t, name, path)); len(diff) > 0 {
 		t.Errorf("without permission, these changed: %q", diff)
 	}
 	consent(old)
-	bothReady(t, db, record)
-	after := world(t, name, path)
+	bothReady(t, db, baoSecret)
+	after := snapshot(t, name, path)
 	same(t, "after the restore", before, after, "database/oid", "role/oid", "role/rolpassword", "record/data/data", "record/metadata/versions")
 	if after["registry/database.owner_uid"] != `"`+string(db.UID)+`"` || !strings.Contains(after["record/metadata/custom_metadata"], fmt.Sprint(plane)) {
-		t.Error("the registry and the record do not have the new owners")
+		t.Error("the registry and the KV secret do not have the new owners")
 	}
-	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, elsewhere, recordElsewhere)
+	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, elsewhere, kvElsewhere)
 	if !logsIn(t, name, name, password) {
 		t.Error("the password does not work")
 	}

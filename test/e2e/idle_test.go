@@ -77,7 +77,9 @@ func ours(t *testing.T, ns string) map[string]string {
 func TestNoWritesWhenIdle(t *testing.T) {
 	ns := namespace(t)
 	db, path := named(ns), "tenants/"+ns+"/orders"
-	create(t, newTenant(ns, "orders", byKubernetes(map[string]any{"database": db, "extensions": []any{map[string]any{"name": "pgcrypto"}}, "deletionPolicy": "Delete"})))
+	create(t, newTenant(ns, "orders", byKubernetes(map[string]any{
+		"database": db, "extensions": []any{map[string]any{"name": "pgcrypto"}}, "deletionPolicy": "Delete",
+	})))
 	tenantReady(t, ns, "orders")
 	// An unresolved conflict must not cause writes either.
 	create(t, newTenant(ns, "taken", map[string]any{"database": db}))
@@ -90,10 +92,10 @@ func TestNoWritesWhenIdle(t *testing.T) {
 	tenants := slices.DeleteFunc([]string{"orders", "taken"}, func(name string) bool {
 		return (name == "orders" || flavour == product.FlavourClaims) && responsive(t, ns, name) != nil
 	})
-	objects, before, log := ours(t, ns), world(t, db, path), serverLogFrom(t)
-	db1, record := databaseOf(t, ns, "orders"), credential(t, ns)
+	objects, before, log := ours(t, ns), snapshot(t, db, path), serverLogFrom(t)
+	db1, baoSecret := databaseOf(t, ns, "orders"), credential(t, ns)
 	for range restFor {
-		waitForPolls(t, 1, db1, record)
+		waitForPolls(t, 1, db1, baoSecret)
 		for _, name := range tenants {
 			if err := responsive(t, ns, name); err != nil {
 				t.Error(err)
@@ -110,7 +112,7 @@ func TestNoWritesWhenIdle(t *testing.T) {
 	if len(now) != len(objects) {
 		t.Errorf("found %d objects after %d polls, %d before", len(now), restFor, len(objects))
 	}
-	if diff := before.changes(world(t, db, path)); len(diff) > 0 {
+	if diff := before.changes(snapshot(t, db, path)); len(diff) > 0 {
 		t.Errorf("these changed while idle: %q", diff)
 	}
 	if w := log.writes(t); len(w) > 0 {

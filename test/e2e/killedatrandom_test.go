@@ -26,7 +26,8 @@ func TestDeletionKilledAtRandom(t *testing.T) {
 	retained := func(i int) bool { return i%2 == 0 }
 	for i := range n {
 		spec := map[string]any{"rotation": map[string]any{"trigger": "first"}, "logins": []any{
-			map[string]any{"name": "reader", "access": "ReadOnly"}, map[string]any{"name": "jobs", "access": "ReadWrite"}, map[string]any{"name": "admin", "access": "Owner"},
+			map[string]any{"name": "reader", "access": "ReadOnly"}, map[string]any{"name": "jobs", "access": "ReadWrite"},
+			map[string]any{"name": "admin", "access": "Owner"},
 		}}
 		if !retained(i) {
 			spec["deletionPolicy"] = "Delete"

@@ -41,7 +41,7 @@ func mustPlugin(t *testing.T, wantCode int, want string, args ...string) {
 	}
 }
 
-// retainedOf returns how many databases and records the deleted Tenants of a namespace left behind.
+// retainedOf returns how many databases and KV secrets the deleted Tenants of a namespace left behind.
 func retainedOf(t *testing.T, ns string) (databases, records int) {
 	t.Helper()
 	code, out := plugin(t, "retained", "-o", "json")
@@ -94,7 +94,7 @@ func TestKubectlPlugin(t *testing.T) {
 		allGone(t, ns, name(i))
 	}
 	if databases, records := retainedOf(t, ns); databases != *retainedTenants || records != *retainedTenants {
-		t.Errorf("%d databases and %d records are retained, want %d", databases, records, *retainedTenants)
+		t.Errorf("%d databases and %d KV secrets are retained, want %d", databases, records, *retainedTenants)
 	}
 	for i := range *adoptedTenants {
 		create(t, newTenant(ns, name(i), spec))
@@ -114,6 +114,6 @@ func TestKubectlPlugin(t *testing.T) {
 	}
 	want := *retainedTenants - *adoptedTenants
 	if databases, records := retainedOf(t, ns); databases != want || records != want {
-		t.Errorf("%d databases and %d records are retained after the adoption, want %d", databases, records, want)
+		t.Errorf("%d databases and %d KV secrets are retained after the adoption, want %d", databases, records, want)
 	}
 }

@@ -85,7 +85,9 @@ func (s sentinel) in(text []byte) []string {
 func TestSentinel(t *testing.T) {
 	const value = "p@ss/w%rd \"1\" <&>é"
 	s := newSentinel(value)
-	texts := map[string]string{"json": `{"a":` + fmt.Sprintf("%q", "x"+value) + `}`, "url": url.QueryEscape("a " + value), "hex": hex.EncodeToString([]byte("a" + value))}
+	texts := map[string]string{
+		"json": `{"a":` + fmt.Sprintf("%q", "x"+value) + `}`, "url": url.QueryEscape("a " + value), "hex": hex.EncodeToString([]byte("a" + value)),
+	}
 	for before := range 4 {
 		for after := range 4 {
 			b := []byte(strings.Repeat("a", before) + value + strings.Repeat("b", after))
@@ -106,7 +108,9 @@ func TestSentinel(t *testing.T) {
 func TestNoSecretLeaks(t *testing.T) {
 	ns := namespace(t)
 	db := named(ns)
-	create(t, newTenant(ns, "orders", byKubernetes(map[string]any{"database": db, "deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}}})))
+	create(t, newTenant(ns, "orders", byKubernetes(map[string]any{
+		"database": db, "deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}},
+	})))
 	tenantReady(t, ns, "orders")
 	password := string(secretData(t, ns, "orders-db")["password"])
 
@@ -154,13 +158,17 @@ func TestNoSecretLeaks(t *testing.T) {
 		// but has other places that can contain the value.
 		but string
 	}{
-		"the Tenant's password":                {value: password, holders: []string{"secrets " + ns + "/orders-db"}},
-		"the management role's password":       {value: string(secretData(t, local.SystemNamespace, "postgresql-admin")["password"]), holders: []string{system + "postgresql-admin"}},
-		"the token of OpenBao":                 {value: string(secretData(t, local.SystemNamespace, "openbao-provider")["token"]), holders: []string{system + "openbao-provider"}},
+		"the Tenant's password": {value: password, holders: []string{"secrets " + ns + "/orders-db"}},
+		"the management role's password": {
+			value: string(secretData(t, local.SystemNamespace, "postgresql-admin")["password"]), holders: []string{system + "postgresql-admin"},
+		},
+		"the token of OpenBao": {
+			value: string(secretData(t, local.SystemNamespace, "openbao-provider")["token"]), holders: []string{system + "openbao-provider"},
+		},
 		"the password of a management role":    {value: managed, holders: []string{"secrets " + ns + "/admin"}},
 		"the wrong password of a config":       {value: wrong, holders: []string{"secrets " + ns + "/wrong"}},
 		"the password that a role was given":   {value: stranger},
-		"the SCRAM verifier of the owner":      {value: strings.Trim(world(t, db, "none")["role/rolpassword"], `"`), but: "log postgres.log"},
+		"the SCRAM verifier of the owner":      {value: strings.Trim(snapshot(t, db, "none")["role/rolpassword"], `"`), but: "log postgres.log"},
 		"the superuser's password":             {value: p.Plane.Postgres.Password},
 		"a value that is known to be in a log": {value: ns},
 	}

@@ -144,13 +144,13 @@ func recorded(t *testing.T, u *unstructured.Unstructured) {
 	if diff := cmp.Diff([]row{d, r}, registryRows(t, u)); diff != "" {
 		t.Errorf("registry of %s: -want +got:\n%s", u.GetName(), diff)
 	}
-	o := outsideOf(t, superuser(t, "postgres"), u)
+	o := externalResourcesOf(t, superuser(t, "postgres"), u)
 	if o.KVVersion != 1 || o.KVVersions != 1 {
 		t.Errorf("%s: version is %d and there are %d versions, want 1", u.GetName(), o.KVVersion, o.KVVersions)
 	}
 	custom, _ := kvMetadata(t, kvPath(u))["custom_metadata"].(map[string]any)
 	if custom["terdut-owner-uid"] != string(u.GetUID()) {
-		t.Errorf("%s: the record's owner is %v", u.GetName(), custom["terdut-owner-uid"])
+		t.Errorf("%s: the KV secret's owner is %v", u.GetName(), custom["terdut-owner-uid"])
 	}
 }
 

@@ -23,7 +23,7 @@ func TestNameOfAnotherNamespace(t *testing.T) {
 		}
 		return nil
 	})
-	if left := world(t, named(other), "tenants/"+ns+"/thief"); len(left) > 0 {
+	if left := snapshot(t, named(other), "tenants/"+ns+"/thief"); len(left) > 0 {
 		t.Errorf("a refused Tenant created %v", left)
 	}
 }

@@ -17,7 +17,8 @@ func TestLogins(t *testing.T) {
 			t.Parallel()
 			ns := namespace(t)
 			create(t, newTenant(ns, "orders", map[string]any{"deletionPolicy": policy, "logins": []any{
-				map[string]any{"name": "reader", "access": "ReadOnly"}, map[string]any{"name": "jobs", "access": "ReadWrite"}, map[string]any{"name": "admin", "access": "Owner"},
+				map[string]any{"name": "reader", "access": "ReadOnly"}, map[string]any{"name": "jobs", "access": "ReadWrite"},
+				map[string]any{"name": "admin", "access": "Owner"},
 			}}))
 			u := tenantReady(t, ns, "orders")
 			secret := func(login string) map[string][]byte { return secretData(t, ns, "orders-db-"+login) }

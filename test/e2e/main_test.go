@@ -34,7 +34,8 @@ func TestMain(m *testing.M) {
 		Name: "e2e", Parallel: 10, Started: func(started *product.Product) {
 			p = started
 			// kubectl terdut logs in as an administrator.
-			for name, value := range map[string]string{"PGUSER": p.Plane.Postgres.Superuser, "PGPASSWORD": p.Plane.Postgres.Password, "BAO_TOKEN": p.Plane.OpenBao.RootToken} {
+			for name, value := range map[string]string{"PGUSER": p.Plane.Postgres.Superuser, "PGPASSWORD": p.Plane.Postgres.Password,
+				"BAO_TOKEN": p.Plane.OpenBao.RootToken} {
 				if err := os.Setenv(name, value); err != nil {
 					panic(err)
 				}
@@ -51,7 +52,10 @@ func TestMain(m *testing.M) {
 					Postgres:       postgres.Options{TLS: true, Conf: map[string]string{"log_statement": "all"}},
 					CrossplaneArgs: crossplaneArgs,
 				},
-				ProviderArgs: []string{"--debug", "--poll-interval=" + poll, "--verify-interval=10s", "--contract-metrics", "--database-metrics", "--usage-interval=2s", "--poll-state-metric=5s", "--enable-changelogs", "--changelogs-socket-path=" + socket},
+				ProviderArgs: []string{
+					"--debug", "--poll-interval=" + poll, "--verify-interval=10s", "--contract-metrics", "--database-metrics", "--usage-interval=2s",
+					"--poll-state-metric=5s", "--enable-changelogs", "--changelogs-socket-path=" + socket,
+				},
 				FunctionArgs: []string{"--debug"},
 				Flavour:      flavour,
 			}, nil

@@ -26,7 +26,7 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// calls are the requests for records that a proxy of OpenBao received.
+// calls are the requests for KV secrets that a proxy of OpenBao received.
 type calls struct {
 	mu   sync.Mutex
 	seen []string
@@ -105,37 +105,37 @@ func TestObserveOnly(t *testing.T) {
 	id := pgx.Identifier{name}.Sanitize()
 	sql(t, "CREATE ROLE "+id+" LOGIN CONNECTION LIMIT 3", "CREATE DATABASE "+id+" OWNER "+id)
 	if _, err := p.Plane.OpenBao.Root().KVv2(openbao.Mount).Put(t.Context(), path, map[string]any{"password": "of-another-owner"}); err != nil {
-		t.Fatalf("cannot write record: %v", err)
+		t.Fatalf("cannot write KV secret: %v", err)
 	}
 	passwordSecret(t, ns, "password")
-	before, log := world(t, name, path), serverLogFrom(t)
+	before, log := snapshot(t, name, path), serverLogFrom(t)
 
 	observe := xpv2.ManagementPolicies{xpv2.ManagementActionObserve}
 	db, missing := newDatabase(ns, "existing", name), newDatabase(ns, "missing", name+"_missing")
-	record, absent := newRecord(ns, "existing", path), newRecord(ns, "missing", path+"/missing")
+	baoSecret, absent := newBaoSecret(ns, "existing", path), newBaoSecret(ns, "missing", path+"/missing")
 	for _, d := range []*xpv2.ManagementPolicies{
-		&db.Spec.ManagementPolicies, &missing.Spec.ManagementPolicies, &record.Spec.ManagementPolicies, &absent.Spec.ManagementPolicies,
+		&db.Spec.ManagementPolicies, &missing.Spec.ManagementPolicies, &baoSecret.Spec.ManagementPolicies, &absent.Spec.ManagementPolicies,
 	} {
 		*d = observe
 	}
-	db.Spec.ForProvider.DeletionPolicy, record.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
-	for _, r := range []*openbaov1alpha1.BaoSecret{record, absent} {
+	db.Spec.ForProvider.DeletionPolicy, baoSecret.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
+	for _, r := range []*openbaov1alpha1.BaoSecret{baoSecret, absent} {
 		r.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "observed"}
 	}
-	all := []conditioned{db, missing, record, absent}
+	all := []conditioned{db, missing, baoSecret, absent}
 	for _, o := range all {
 		create(t, o)
 	}
 	becomes(t, db, xpv2.TypeReady, corev1.ConditionTrue, "")
-	becomes(t, record, xpv2.TypeReady, corev1.ConditionTrue, "")
+	becomes(t, baoSecret, xpv2.TypeReady, corev1.ConditionTrue, "")
 	// A missing resource is an error, and is not created.
 	becomes(t, missing, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
 	becomes(t, absent, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
 
 	// Changes of the spec and rotations have no effect.
 	edit(t, db, func(db *postgresqlv1alpha1.PGDatabase) { db.Spec.ForProvider.Owner.ConnectionLimit = ptr.To[int32](9) })
-	edit(t, record, func(record *openbaov1alpha1.BaoSecret) {
-		record.Spec.ForProvider.Rotation = &openbaov1alpha1.Rotation{Trigger: "new"}
+	edit(t, baoSecret, func(baoSecret *openbaov1alpha1.BaoSecret) {
+		baoSecret.Spec.ForProvider.Rotation = &openbaov1alpha1.Rotation{Trigger: "new"}
 	})
 	reconcile(t, 2, ns)
 	for _, o := range all {
@@ -152,10 +152,10 @@ func TestObserveOnly(t *testing.T) {
 	if len(bao.about(path)) == 0 {
 		t.Error("the proxy received no calls, so the test proves nothing")
 	}
-	if diff := before.changes(world(t, name, path)); len(diff) > 0 {
+	if diff := before.changes(snapshot(t, name, path)); len(diff) > 0 {
 		t.Errorf("observe-only objects changed %q", diff)
 	}
-	if f := world(t, name+"_missing", path+"/missing"); len(f) > 0 {
+	if f := snapshot(t, name+"_missing", path+"/missing"); len(f) > 0 {
 		t.Errorf("observe-only objects created %q", f.changes(facts{}))
 	}
 }
@@ -166,34 +166,34 @@ func TestPause(t *testing.T) {
 	bao := observedBao(t, ns)
 	name, path := named(ns), "paused/"+ns
 	passwordSecret(t, ns, "password")
-	db, record := newDatabase(ns, "paused", name), newRecord(ns, "paused", path)
-	db.Spec.ForProvider.DeletionPolicy, record.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
-	record.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "observed"}
-	for _, o := range []conditioned{db, record} {
+	db, baoSecret := newDatabase(ns, "paused", name), newBaoSecret(ns, "paused", path)
+	db.Spec.ForProvider.DeletionPolicy, baoSecret.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete, commonv1alpha1.DeletionDelete
+	baoSecret.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "observed"}
+	for _, o := range []conditioned{db, baoSecret} {
 		create(t, o)
 		becomes(t, o, xpv2.TypeReady, corev1.ConditionTrue, "")
 	}
-	for _, o := range []conditioned{db, record} {
+	for _, o := range []conditioned{db, baoSecret} {
 		edit(t, client.Object(o), pause)
 		becomes(t, o, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcilePaused)
 	}
 
-	before, log, calls := world(t, name, path), serverLogFrom(t), len(bao.about(path))
+	before, log, calls := snapshot(t, name, path), serverLogFrom(t), len(bao.about(path))
 	edit(t, db, func(db *postgresqlv1alpha1.PGDatabase) { db.Spec.ForProvider.Owner.ConnectionLimit = ptr.To[int32](9) })
-	edit(t, record, func(record *openbaov1alpha1.BaoSecret) {
-		record.Spec.ForProvider.Rotation = &openbaov1alpha1.Rotation{Trigger: "new"}
+	edit(t, baoSecret, func(baoSecret *openbaov1alpha1.BaoSecret) {
+		baoSecret.Spec.ForProvider.Rotation = &openbaov1alpha1.Rotation{Trigger: "new"}
 	})
-	for _, o := range []conditioned{db, record} {
+	for _, o := range []conditioned{db, baoSecret} {
 		remove(t, o)
 	}
 	// Other objects are reconciled meanwhile, so the provider has seen the changes above.
-	busy, busyRecord := newDatabase(ns, "busy", name+"_busy"), newRecord(ns, "busy", path+"/busy")
+	busy, busyRecord := newDatabase(ns, "busy", name+"_busy"), newBaoSecret(ns, "busy", path+"/busy")
 	for _, o := range []conditioned{busy, busyRecord} {
 		create(t, o)
 		becomes(t, o, xpv2.TypeReady, corev1.ConditionTrue, "")
 	}
 	reconcile(t, 2, ns)
-	for _, o := range []conditioned{db, record} {
+	for _, o := range []conditioned{db, baoSecret} {
 		if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 			t.Fatalf("a paused object was deleted: %v", err)
 		}
@@ -203,20 +203,20 @@ func TestPause(t *testing.T) {
 		t.Error("the provider queried a paused database")
 	}
 	if c := bao.about(path); len(c) > calls {
-		t.Errorf("the provider called OpenBao for a paused record: %q", c[calls:])
+		t.Errorf("the provider called OpenBao for a paused KV secret: %q", c[calls:])
 	}
-	if diff := before.changes(world(t, name, path)); len(diff) > 0 {
+	if diff := before.changes(snapshot(t, name, path)); len(diff) > 0 {
 		t.Errorf("paused objects changed %q", diff)
 	}
 
-	for _, o := range []conditioned{db, record} {
+	for _, o := range []conditioned{db, baoSecret} {
 		edit(t, client.Object(o), unpause)
 		waitForDeletion(t, o)
 	}
 	if !strings.Contains(log.text(t), "'"+name+"'") {
 		t.Error("the log does not have the deleted database, so the check of the paused one proves nothing")
 	}
-	if left := world(t, name, path); len(left) > 0 {
+	if left := snapshot(t, name, path); len(left) > 0 {
 		t.Errorf("data is left after the deletion: %q", left.changes(facts{}))
 	}
 }

@@ -46,11 +46,11 @@ func (n *deletedNamespace) wait(t *testing.T) {
 	if n.ready {
 		tenantReady(t, n.ns, "orders")
 		n.password = string(secretData(t, n.ns, "orders-db")["password"])
-		n.before = world(t, n.db, n.path)
+		n.before = snapshot(t, n.db, n.path)
 		return
 	}
 	eventually(t, "the creation to start", func(context.Context) error {
-		if n.before = world(t, n.db, n.path); len(n.before) == 0 {
+		if n.before = snapshot(t, n.db, n.path); len(n.before) == 0 {
 			return errors.New("nothing is written yet")
 		}
 		return nil
@@ -74,7 +74,7 @@ func (n *deletedNamespace) check(t *testing.T) {
 	eventually(t, "namespace "+n.ns+" to be deleted", func(ctx context.Context) error {
 		return gone(ctx, &corev1.Namespace{}, types.NamespacedName{Name: n.ns})
 	})
-	after := world(t, n.db, n.path)
+	after := snapshot(t, n.db, n.path)
 	switch {
 	case n.policy == "Delete":
 		if left := (facts{}).changes(after); len(left) > 0 {
@@ -170,7 +170,7 @@ func retained(t *testing.T, db, password string, before, after facts) {
 		}
 	}
 	if after["record/metadata/current_version"] != "1" {
-		t.Errorf("the record has version %s, want 1", after["record/metadata/current_version"])
+		t.Errorf("the KV secret has version %s, want 1", after["record/metadata/current_version"])
 	}
 	if !logsIn(t, db, db, password) {
 		t.Error("the retained password does not work")
@@ -187,6 +187,6 @@ func unfinished(t *testing.T, after facts) {
 		}
 	}
 	if v := after["record/metadata/current_version"]; v != "" && v != "0" && v != "1" {
-		t.Errorf("the record has version %s", v)
+		t.Errorf("the KV secret has version %s", v)
 	}
 }

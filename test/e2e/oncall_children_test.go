@@ -27,7 +27,7 @@ import (
 // whole server is revoked.
 func TestOncallChildren(t *testing.T) {
 	t.Parallel()
-	s := newCallServer(t)
+	s := newExternalServer(t)
 	ns := namespace(t)
 	// Children wait for their Team without errors.
 	policy, dog, alerts := newPolicy(ns, "ops"), newSwitch(ns, "ops", "watchdog"), newIntegration(ns, "ops", "alerts")
@@ -43,13 +43,16 @@ func TestOncallChildren(t *testing.T) {
 
 	st := s.state(t)
 	id := team.Status.AtProvider.TeamID
-	if p := st.Policies[id]; p.RepeatCount != 1 || len(p.Levels) != 2 || p.Levels[0].Timeout != "5m0s" || p.Levels[1].Targets[0] != (terdutserver.Target{Kind: "user", UserID: 1}) {
+	if p := st.Policies[id]; p.RepeatCount != 1 || len(p.Levels) != 2 || p.Levels[0].Timeout != "5m0s" ||
+		p.Levels[1].Targets[0] != (terdutserver.Target{Kind: "user", UserID: 1}) {
 		t.Errorf("the policy is %v", p)
 	}
-	if want := (terdutserver.Switch{ID: dog.Status.AtProvider.SwitchID, TeamID: id, Name: "watchdog", Matcher: "alertname=Watchdog", Timeout: "15m0s", Severity: "critical"}); len(st.Switches) != 1 || st.Switches[0] != want {
+	if want := (terdutserver.Switch{ID: dog.Status.AtProvider.SwitchID, TeamID: id, Name: "watchdog", Matcher: "alertname=Watchdog", Timeout: "15m0s",
+		Severity: "critical"}); len(st.Switches) != 1 || st.Switches[0] != want {
 		t.Errorf("the switches are %v", st.Switches)
 	}
-	if len(st.Integrations) != 1 || st.Integrations[0].TeamID != id || st.Integrations[0].Name != "alerts" || st.Integrations[0].ID != alerts.Status.AtProvider.IntegrationID {
+	if len(st.Integrations) != 1 || st.Integrations[0].TeamID != id || st.Integrations[0].Name != "alerts" ||
+		st.Integrations[0].ID != alerts.Status.AtProvider.IntegrationID {
 		t.Errorf("the integrations are %v", st.Integrations)
 	}
 	post(t, s, ns, "alerts-webhook", alerts.Status.AtProvider.IntegrationID)
@@ -112,7 +115,7 @@ func TestOncallChildren(t *testing.T) {
 }
 
 // post sends an alert to the webhook in a Secret, and verifies that the integration receives it.
-func post(t *testing.T, s *callServer, ns, secret string, integration int64) {
+func post(t *testing.T, s *externalServer, ns, secret string, integration int64) {
 	t.Helper()
 	taken := func() int {
 		for _, i := range s.state(t).Integrations {
@@ -137,7 +140,7 @@ func post(t *testing.T, s *callServer, ns, secret string, integration int64) {
 // order, also with their namespace, and that nothing is left on the server.
 func TestChildrenAndTeam(t *testing.T) {
 	t.Parallel()
-	s := newCallServer(t)
+	s := newExternalServer(t)
 	const runs = 8
 	t.Run("runs", func(t *testing.T) {
 		for run := range runs {
@@ -193,7 +196,7 @@ func TestChildrenAndTeam(t *testing.T) {
 // Integration must be recreated to get a new one.
 func TestWebhookSecretLost(t *testing.T) {
 	t.Parallel()
-	s := newCallServer(t)
+	s := newExternalServer(t)
 	ns := namespace(t)
 	team, alerts := s.team(t, ns, "ops"), newIntegration(ns, "ops", "alerts")
 	create(t, alerts)

@@ -27,7 +27,7 @@ import (
 func TestNoOnCallSecretLeaks(t *testing.T) {
 	t.Parallel()
 	keys := &onCallKeys{}
-	s, relay := newTalkativeServer(t, keys), newFunctionRelay(t, compositionOf("terdutservers"))
+	s, relay := newEchoServer(t, keys), newFunctionRelay(t, compositionOf("terdutservers"))
 	ns, composed := namespace(t), namespace(t)
 	watchKeys(t, keys, composed)
 	server := relayedServer(composed, relay.composition)

@@ -149,7 +149,8 @@ func TestOnCallAllowedNamespaces(t *testing.T) {
 
 	// Search all objects of both namespaces and the provider's log.
 	var text strings.Builder
-	for _, l := range []client.ObjectList{&corev1.SecretList{}, &corev1.EventList{}, &oncallv1alpha1.BootstrapList{}, &oncallv1alpha1.TeamList{}, &oncallv1alpha1.ProviderConfigList{}} {
+	for _, l := range []client.ObjectList{&corev1.SecretList{}, &corev1.EventList{}, &oncallv1alpha1.BootstrapList{}, &oncallv1alpha1.TeamList{},
+		&oncallv1alpha1.ProviderConfigList{}} {
 		for _, n := range []string{ns, tenant} {
 			if err := p.Client.List(t.Context(), l, client.InNamespace(n)); err != nil {
 				t.Fatalf("cannot list %T: %v", l, err)

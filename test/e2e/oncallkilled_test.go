@@ -17,12 +17,12 @@ import (
 	"github.com/ryuvia/provider-terdut/test/terdutserver"
 )
 
-// mostKills limits the kills in each part of the test.
-const mostKills = 24
+// maxKills limits the kills in each part of the test.
+const maxKills = 24
 
-// A deadlyServer is an on-call server that kills the provider during writes. It kills it before the
+// A killingServer is an on-call server that kills the provider during writes. It kills it before the
 // first write of each kind, and after the second one.
-type deadlyServer struct {
+type killingServer struct {
 	*terdutserver.Server
 
 	endpoint string
@@ -33,10 +33,10 @@ type deadlyServer struct {
 	last  []string
 }
 
-func newDeadlyServer(t *testing.T) *deadlyServer {
+func newDeadlyServer(t *testing.T) *killingServer {
 	t.Helper()
 	h := httptest.NewUnstartedServer(nil)
-	s := &deadlyServer{endpoint: "http://" + h.Listener.Addr().String()}
+	s := &killingServer{endpoint: "http://" + h.Listener.Addr().String()}
 	s.Server = terdutserver.New(terdutserver.Options{BaseURL: s.endpoint})
 	h.Config.Handler = s
 	h.Start()
@@ -45,7 +45,7 @@ func newDeadlyServer(t *testing.T) *deadlyServer {
 }
 
 // ServeHTTP implements http.Handler.
-func (s *deadlyServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *killingServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	turn := s.turn(r)
 	if turn == 1 {
 		_ = p.Runtime.Kill(product.Provider) // It fails if the provider is not running.
@@ -62,10 +62,10 @@ func (s *deadlyServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // turn returns how often a write of this kind was received in the current part, or 0 if the
 // provider must not be killed.
-func (s *deadlyServer) turn(r *http.Request) int {
+func (s *killingServer) turn(r *http.Request) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r.Method == http.MethodGet || s.met == nil || s.kills >= mostKills {
+	if r.Method == http.MethodGet || s.met == nil || s.kills >= maxKills {
 		return 0
 	}
 	what := r.Method + " " + r.URL.Path
@@ -82,7 +82,7 @@ func (s *deadlyServer) turn(r *http.Request) int {
 
 // during kills the provider during a part of the test. It fails if there are fewer kills than
 // expected.
-func (s *deadlyServer) during(t *testing.T, part string, least int, f func()) {
+func (s *killingServer) during(t *testing.T, part string, least int, f func()) {
 	t.Helper()
 	s.mu.Lock()
 	s.met, s.kills, s.last = map[string]int{}, 0, nil
@@ -119,7 +119,7 @@ func TestOnCallKilled(t *testing.T) {
 	if n := first.Sequences["team"] + first.Sequences["switch"]; n != 2 {
 		t.Errorf("%d teams and switches were created", n)
 	}
-	post(t, &callServer{Server: s.Server}, ns, "alerts-webhook", alerts.Status.AtProvider.IntegrationID)
+	post(t, &externalServer{Server: s.Server}, ns, "alerts-webhook", alerts.Status.AtProvider.IntegrationID)
 
 	s.during(t, "update", 10, func() {
 		edit(t, m, func(m *oncallv1alpha1.Team) {
@@ -159,7 +159,7 @@ func TestOnCallKilled(t *testing.T) {
 			t.Errorf("part %d created another one: %v %v %v", i+2, st.Teams, st.Switches, st.Integrations)
 		}
 	}
-	post(t, &callServer{Server: s.Server}, ns, "alerts-webhook", alerts.Status.AtProvider.IntegrationID)
+	post(t, &externalServer{Server: s.Server}, ns, "alerts-webhook", alerts.Status.AtProvider.IntegrationID)
 
 	s.during(t, "delete", 10, func() {
 		for _, o := range []client.Object{policy, dog, alerts} {
@@ -181,13 +181,14 @@ func TestOnCallKilled(t *testing.T) {
 
 // one verifies that the server has one of each object, with the ids that the objects have. It
 // returns the state.
-func (s *deadlyServer) one(t *testing.T, m *oncallv1alpha1.Team, dog *oncallv1alpha1.DeadmanSwitch, alerts *oncallv1alpha1.Integration) *terdutserver.State {
+func (s *killingServer) one(t *testing.T, m *oncallv1alpha1.Team, dog *oncallv1alpha1.DeadmanSwitch, alerts *oncallv1alpha1.Integration) *terdutserver.State {
 	t.Helper()
 	st := s.snapshot(t)
 	if len(st.Teams) != 1 || len(st.Switches) != 1 || len(st.Integrations) != 1 || len(st.ServiceAccounts) != 2 || len(st.Users) != 1 {
 		t.Fatalf("want one of each, got %v %v %v, %d accounts, %d users", st.Teams, st.Switches, st.Integrations, len(st.ServiceAccounts), len(st.Users))
 	}
-	if st.Teams[0].ID != m.Status.AtProvider.TeamID || st.Switches[0].ID != dog.Status.AtProvider.SwitchID || st.Integrations[0].ID != alerts.Status.AtProvider.IntegrationID {
+	if st.Teams[0].ID != m.Status.AtProvider.TeamID || st.Switches[0].ID != dog.Status.AtProvider.SwitchID ||
+		st.Integrations[0].ID != alerts.Status.AtProvider.IntegrationID {
 		t.Errorf("the objects have other ids: %v %v %v", st.Teams, st.Switches, st.Integrations)
 	}
 	if n := len(keysOf(st)); n != 2 {
@@ -225,7 +226,7 @@ func keysOf(st *terdutserver.State) map[int64]int64 {
 	return out
 }
 
-func (s *deadlyServer) snapshot(t *testing.T) *terdutserver.State {
+func (s *killingServer) snapshot(t *testing.T) *terdutserver.State {
 	t.Helper()
 	st, err := s.Snapshot(context.Background())
 	if err != nil {

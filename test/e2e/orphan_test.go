@@ -33,7 +33,7 @@ func TestCredentialsDeletedFirst(t *testing.T) {
 	db.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
 	create(t, db)
 	bothReady(t, db)
-	before := world(t, named(ns), "none")
+	before := snapshot(t, named(ns), "none")
 
 	// The Secret is deleted, and a restart removes it from memory.
 	remove(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "admin"}})
@@ -46,7 +46,7 @@ func TestCredentialsDeletedFirst(t *testing.T) {
 		t.Error("the condition has no message")
 	}
 	deleteNamespace(t, ns)
-	same(t, "after the release", before, world(t, named(ns), "none"), "database/oid", "role/oid", "role/rolpassword")
+	same(t, "after the release", before, snapshot(t, named(ns), "none"), "database/oid", "role/oid", "role/rolpassword")
 }
 
 // TestStatusOfAnotherObject verifies that updating the status of a recreated object is a conflict,
@@ -56,7 +56,7 @@ func TestStatusOfAnotherObject(t *testing.T) {
 	ns := namespace(t)
 	c := setup.NewClient(p.Client)
 	make1 := func() *openbaov1alpha1.BaoSecret {
-		s := newRecord(ns, "orders", "another/"+ns)
+		s := newBaoSecret(ns, "orders", "another/"+ns)
 		pause(s)
 		create(t, s)
 		return s

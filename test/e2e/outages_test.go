@@ -42,11 +42,11 @@ func newReadyTenant(t *testing.T) (ns string, u *unstructured.Unstructured) {
 	return ns, waitUntilIdle(t, ns, "before")
 }
 
-// TestComponentOutages stops one part of the control plane at a time. New Tenants must report the part in
+// TestComponentOutages stops one component of the control plane at a time. New Tenants must report the component in
 // their phase and a reason, and continue by themselves. Ready Tenants must not change.
 func TestComponentOutages(t *testing.T) {
 	cases := map[string]struct {
-		// hold stops a part. The returned function starts it again.
+		// hold stops a component. The returned function starts it again.
 		hold func(t *testing.T) func()
 		// phase, condition and because are the state of a new Tenant. because is the reason.
 		phase     terdutv1alpha1.TenantPhase
@@ -80,9 +80,9 @@ func TestComponentOutages(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			// Each part has its own Tenant.
+			// Each component has its own Tenant.
 			ns, u := newReadyTenant(t)
-			before, secret := outsideOf(t, superuser(t, "postgres"), u), secretFacts(t, ns, "before-db")
+			before, secret := externalResourcesOf(t, superuser(t, "postgres"), u), secretFacts(t, ns, "before-db")
 			free := tc.hold(t)
 			release := sync.OnceFunc(free)
 			t.Cleanup(release)
@@ -100,7 +100,8 @@ func TestComponentOutages(t *testing.T) {
 			release()
 			tenantReady(t, ns, tenant)
 			recorded(t, tenantReady(t, ns, "before"))
-			if after := outsideOf(t, superuser(t, "postgres"), u); after.DatabaseOID != before.DatabaseOID || after.RoleRow != before.RoleRow || after.KVVersion != before.KVVersion {
+			if after := externalResourcesOf(t, superuser(t, "postgres"), u); after.DatabaseOID != before.DatabaseOID || after.RoleRow != before.RoleRow ||
+				after.KVVersion != before.KVVersion {
 				t.Errorf("a Ready Tenant changed: %+v, was %+v", after, before)
 			}
 			if secretFacts(t, ns, "before-db")["secret/uid"] != secret["secret/uid"] {
@@ -116,7 +117,8 @@ func TestComponentOutages(t *testing.T) {
 		s := &corev1.Secret{}
 		change(t, types.NamespacedName{Namespace: ns, Name: "before-db"}, s, func() { s.Data = nil })
 		tenantIs(t, ns, "before", func(u *unstructured.Unstructured) error {
-			if c := condition(u, terdutv1alpha1.TypeLoginVerified); c["reason"] != string(postgresqlv1alpha1.ReasonSecretNotReady) || condition(u, "Ready")["status"] == "True" {
+			if c := condition(u, terdutv1alpha1.TypeLoginVerified); c["reason"] != string(postgresqlv1alpha1.ReasonSecretNotReady) ||
+				condition(u, "Ready")["status"] == "True" {
 				return errors.New("it does not report the empty Secret")
 			}
 			return nil

@@ -24,7 +24,8 @@ func TestPermissions(t *testing.T) {
 
 	t.Run("RBACManager", func(t *testing.T) {
 		standIn(t, provider)
-		samePermissions(t, "the provider of a cluster", append(documentedPermissions(t, "The provider"), documentedPermissions(t, "What Crossplane's RBAC manager adds for the provider")...), ofProvider)
+		samePermissions(t, "the provider of a cluster",
+			append(documentedPermissions(t, "The provider"), documentedPermissions(t, "What Crossplane's RBAC manager adds for the provider")...), ofProvider)
 	})
 
 	samePermissions(t, "Crossplane", documentedPermissions(t, "Crossplane"), func() []permission { return aggregated(t) })
@@ -61,7 +62,9 @@ func mayNot(t *testing.T, user, ns string) {
 		{Verb: "get", Group: "postgresql.terdut.ryuvia.com", Resource: "clusterproviderconfigs"},
 		{Verb: "create", Group: "external-secrets.io", Resource: "externalsecrets", Namespace: ns},
 	} {
-		r := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: user, Groups: []string{"system:authenticated"}, ResourceAttributes: &no}}
+		r := &authorizationv1.SubjectAccessReview{
+			Spec: authorizationv1.SubjectAccessReviewSpec{User: user, Groups: []string{"system:authenticated"}, ResourceAttributes: &no},
+		}
 		if err := p.Client.Create(t.Context(), r); err != nil {
 			t.Fatal(err)
 		}

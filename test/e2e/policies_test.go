@@ -25,7 +25,7 @@ type policyRow struct {
 
 	name, path string
 	database   *postgresqlv1alpha1.PGDatabase
-	record     *openbaov1alpha1.BaoSecret
+	baoSecret  *openbaov1alpha1.BaoSecret
 	before     facts
 }
 
@@ -51,7 +51,7 @@ func (r *policyRow) deletes() bool {
 	return !r.halted() && r.management == "All" && r.deletion == commonv1alpha1.DeletionDelete
 }
 
-func (r *policyRow) objects() []conditioned { return []conditioned{r.database, r.record} }
+func (r *policyRow) objects() []conditioned { return []conditioned{r.database, r.baoSecret} }
 
 // set sets the policies of the row on both objects, or policies that allow everything.
 func (r *policyRow) set(t *testing.T, own bool) {
@@ -80,8 +80,8 @@ func TestManagementPolicies(t *testing.T) {
 			for _, paused := range []bool{false, true} {
 				object := strings.ToLower(fmt.Sprintf("%s-%s-%t", m, d, paused))
 				r := &policyRow{management: m, deletion: d, paused: paused, name: named(ns) + "_" + object, path: "policies/" + ns + "/" + object}
-				r.database, r.record = newDatabase(ns, object, r.name), newRecord(ns, object, r.path)
-				r.database.Spec.ForProvider.DeletionPolicy, r.record.Spec.ForProvider.DeletionPolicy = d, d
+				r.database, r.baoSecret = newDatabase(ns, object, r.name), newBaoSecret(ns, object, r.path)
+				r.database.Spec.ForProvider.DeletionPolicy, r.baoSecret.Spec.ForProvider.DeletionPolicy = d, d
 				rows = append(rows, r)
 			}
 		}
@@ -89,9 +89,10 @@ func TestManagementPolicies(t *testing.T) {
 
 	// These objects are always reconciled, so that the test can wait for reconciles.
 	for i := range 4 {
-		db, record := newDatabase(ns, fmt.Sprintf("busy-%d", i), fmt.Sprintf("%s_busy_%d", named(ns), i)), newRecord(ns, fmt.Sprintf("busy-%d", i), fmt.Sprintf("policies/%s/busy-%d", ns, i))
+		db, baoSecret := newDatabase(ns, fmt.Sprintf("busy-%d", i), fmt.Sprintf("%s_busy_%d", named(ns), i)),
+			newBaoSecret(ns, fmt.Sprintf("busy-%d", i), fmt.Sprintf("policies/%s/busy-%d", ns, i))
 		create(t, db)
-		create(t, record)
+		create(t, baoSecret)
 	}
 
 	// Creation. The objects are paused until all policies are set.
@@ -109,13 +110,13 @@ func TestManagementPolicies(t *testing.T) {
 	}
 	reconcile(t, 1, ns)
 	for _, r := range rows {
-		if f := world(t, r.name, r.path); len(f) > 0 != r.creates() {
+		if f := snapshot(t, r.name, r.path); len(f) > 0 != r.creates() {
 			t.Errorf("%s: created: %t", r, len(f) > 0)
 		}
 		if r.management == "Observe" && !r.paused {
 			// A missing resource is an error for observe-only objects.
 			becomes(t, r.database, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
-			becomes(t, r.record, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
+			becomes(t, r.baoSecret, xpv2.TypeSynced, corev1.ConditionFalse, xpv2.ReasonReconcileError)
 		}
 	}
 
@@ -138,20 +139,20 @@ func TestManagementPolicies(t *testing.T) {
 
 	// Drift and rotation.
 	for _, r := range rows {
-		r.before = world(t, r.name, r.path)
+		r.before = snapshot(t, r.name, r.path)
 		sql(t, "ALTER ROLE "+ident(r.name)+" CONNECTION LIMIT 3")
-		rawPatch(t, r.record, `{"spec":{"forProvider":{"rotation":{"trigger":"new"}}}}`)
+		rawPatch(t, r.baoSecret, `{"spec":{"forProvider":{"rotation":{"trigger":"new"}}}}`)
 	}
 	for _, r := range rows {
 		if r.creates() {
-			eventuallyWorld(t, r.String()+" to be restored", r.name, r.path, func(f facts) bool {
+			eventuallyOnServers(t, r.String()+" to be restored", r.name, r.path, func(f facts) bool {
 				return f["role/rolconnlimit"] == r.before["role/rolconnlimit"] && f["record/metadata/current_version"] == "2"
 			})
 		}
 	}
 	reconcile(t, 1, ns)
 	for _, r := range rows {
-		after := world(t, r.name, r.path)
+		after := snapshot(t, r.name, r.path)
 		if diff := r.before.changes(after); !r.creates() && (len(diff) != 1 || diff[0] != "role/rolconnlimit") {
 			t.Errorf("%s: other facts than the drift changed: %q", r, diff)
 		}
@@ -167,12 +168,12 @@ func TestManagementPolicies(t *testing.T) {
 	for _, r := range rows {
 		if !r.halted() {
 			waitForDeletion(t, r.database)
-			waitForDeletion(t, r.record)
+			waitForDeletion(t, r.baoSecret)
 		}
 	}
 	reconcile(t, 1, ns)
 	for _, r := range rows {
-		after := world(t, r.name, r.path)
+		after := snapshot(t, r.name, r.path)
 		switch {
 		case r.deletes():
 			if len(after) > 0 {
@@ -207,7 +208,7 @@ func TestUnknownPolicies(t *testing.T) {
 		"no deletionPolicy":  `{"spec":{"forProvider":{"deletionPolicy":""}}}`,
 		"managementPolicies": `{"spec":{"managementPolicies":["Sometimes"]}}`,
 	} {
-		for _, o := range []client.Object{newDatabase(ns, "orders", named(ns)), newRecord(ns, "orders", "x/"+ns)} {
+		for _, o := range []client.Object{newDatabase(ns, "orders", named(ns)), newBaoSecret(ns, "orders", "x/"+ns)} {
 			pause(o)
 			if err := p.Client.Create(t.Context(), o); err != nil && !kerrors.IsAlreadyExists(err) {
 				t.Fatalf("cannot create %T: %v", o, err)
@@ -218,14 +219,14 @@ func TestUnknownPolicies(t *testing.T) {
 			}
 		}
 	}
-	db, record := newDatabase(ns, "orders", named(ns)), newRecord(ns, "orders", "x/"+ns)
-	for _, o := range []client.Object{db, record} {
+	db, baoSecret := newDatabase(ns, "orders", named(ns)), newBaoSecret(ns, "orders", "x/"+ns)
+	for _, o := range []client.Object{db, baoSecret} {
 		if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 			t.Fatalf("cannot get %T: %v", o, err)
 		}
 		remove(t, o)
 	}
-	if db.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionRetain || record.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionRetain {
+	if db.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionRetain || baoSecret.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionRetain {
 		t.Error("the default policy does not retain data")
 	}
 }

@@ -151,7 +151,7 @@ func (f profile) life(t *testing.T) {
 	n := count(t, f.connect(t, f.registry), `SELECT (SELECT count(*) FROM pg_database WHERE datname = $1) + (SELECT count(*) FROM pg_roles WHERE rolname = $2)
 		+ (SELECT count(*) FROM terdut_registry.object WHERE name IN ($1, $2))`, status(u, "database"), status(u, "owner"))
 	if n != 0 || kvMetadata(t, kvPath(u)) != nil {
-		t.Errorf("%d of role, database, registry rows and record are left", n)
+		t.Errorf("%d of role, database, registry rows and KV secret are left", n)
 	}
 	remove(t, pc)
 	waitForDeletion(t, pc)

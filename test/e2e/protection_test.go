@@ -73,7 +73,7 @@ func TestPackageProtection(t *testing.T) {
 	}
 }
 
-// usageWebhook returns Crossplane's webhook for usages with an address on this machine, and the
+// usageWebhook returns Crossplane's webhook for usages with a loopback address, and the
 // flags with which Crossplane serves it there.
 func usageWebhook(t *testing.T) (*admissionv1.ValidatingWebhookConfiguration, []string) {
 	t.Helper()

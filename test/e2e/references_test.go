@@ -54,10 +54,10 @@ func TestOtherNamespaces(t *testing.T) {
 	}
 
 	// The name of its provider config does not exist in this namespace.
-	db, record := newDatabase(ns, "orders", named(ns)), newRecord(ns, "orders", "h41/"+ns)
+	db, baoSecret := newDatabase(ns, "orders", named(ns)), newBaoSecret(ns, "orders", "h41/"+ns)
 	db.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: "ProviderConfig", Name: "theirs"}
-	record.Spec.ProviderConfigReference = db.Spec.ProviderConfigReference
-	for _, o := range []conditioned{db, record} {
+	baoSecret.Spec.ProviderConfigReference = db.Spec.ProviderConfigReference
+	for _, o := range []conditioned{db, baoSecret} {
 		create(t, o)
 		becomes(t, o, xpv2.TypeReady, corev1.ConditionUnknown, postgresqlv1alpha1.ReasonConfigNotReady)
 	}
@@ -102,7 +102,7 @@ func TestOtherNamespaces(t *testing.T) {
 	}
 	becomes(t, newDatabase(ns, "crossing", ""), xpv2.TypeReady, corev1.ConditionFalse, postgresqlv1alpha1.ReasonCredentialNotReady)
 	for _, name := range []string{named(ns), named(ns) + "_crossing"} {
-		if f := world(t, name, "h41/"+ns); len(f) > 0 {
+		if f := snapshot(t, name, "h41/"+ns); len(f) > 0 {
 			t.Errorf("data was written: %q", f.changes(facts{}))
 		}
 	}
@@ -138,7 +138,8 @@ func TestConnectionSecret(t *testing.T) {
 	create(t, first)
 	bothReady(t, first)
 	got := connectionSecret(t, ns, "shared")
-	if string(got.Data["port"]) != fmt.Sprint(p.Plane.Postgres.Port) || string(got.Data["endpoint"]) != p.Plane.Postgres.Host || len(got.Data["password"]) > 0 || !metav1.IsControlledBy(got, first) {
+	if string(got.Data["port"]) != fmt.Sprint(p.Plane.Postgres.Port) || string(got.Data["endpoint"]) != p.Plane.Postgres.Host ||
+		len(got.Data["password"]) > 0 || !metav1.IsControlledBy(got, first) {
 		t.Errorf("connection Secret has port %q, endpoint %q, and a password: %t", got.Data["port"], got.Data["endpoint"], len(got.Data["password"]) > 0)
 	}
 
@@ -152,7 +153,8 @@ func TestConnectionSecret(t *testing.T) {
 		}
 	}
 	reconcile(t, 2, ns)
-	if connectionSecret(t, ns, "theirs").ResourceVersion != before || connectionSecret(t, ns, "shared").UID != got.UID || !metav1.IsControlledBy(connectionSecret(t, ns, "shared"), first) {
+	if connectionSecret(t, ns, "theirs").ResourceVersion != before || connectionSecret(t, ns, "shared").UID != got.UID ||
+		!metav1.IsControlledBy(connectionSecret(t, ns, "shared"), first) {
 		t.Error("the Secret of another owner has changed")
 	}
 
@@ -162,10 +164,11 @@ func TestConnectionSecret(t *testing.T) {
 	})
 	follows := func(what string) {
 		t.Helper()
-		eventuallyWorld(t, what, first.Name, "none", func(facts) bool {
+		eventuallyOnServers(t, what, first.Name, "none", func(facts) bool {
 			s := &corev1.Secret{}
 			err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(got), s)
-			return err == nil && string(s.Data["port"]) == "6432" && string(s.Data["endpoint"]) == "db.example" && len(s.Data["database"]) > 0 && len(s.Data["username"]) > 0
+			return err == nil && string(s.Data["port"]) == "6432" && string(s.Data["endpoint"]) == "db.example" && len(s.Data["database"]) > 0 &&
+				len(s.Data["username"]) > 0
 		})
 	}
 	follows("the connection Secret to follow the config")
@@ -186,7 +189,7 @@ func TestDeliveredSecret(t *testing.T) {
 	before := secretFacts(t, ns, "orders-db")
 	remove(t, externalSecretOf(t, ns, "orders"))
 	remove(t, connectionSecret(t, ns, "orders-db"))
-	eventuallyWorld(t, "the Secret to be delivered again", "none", "none", func(facts) bool {
+	eventuallyOnServers(t, "the Secret to be delivered again", "none", "none", func(facts) bool {
 		s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "orders-db"}}
 		return p.Client.Get(t.Context(), client.ObjectKeyFromObject(s), s) == nil && string(s.UID) != before["secret/uid"] && len(s.Data) > 0
 	})

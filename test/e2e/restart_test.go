@@ -66,13 +66,13 @@ func TestRestartDuringCreation(t *testing.T) {
 
 	// A restart changes nothing if nothing else changes. When another Tenant is Ready, the new
 	// process has reconciled all objects.
-	before := outsideOf(t, c, u)
+	before := externalResourcesOf(t, c, u)
 	if err := p.Runtime.Restart(t.Context(), product.Provider); err != nil {
 		t.Fatal(err)
 	}
 	create(t, newTenant(ns, "second", map[string]any{"deletionPolicy": "Delete"}))
 	tenantReady(t, ns, "second")
-	if diff := cmp.Diff(before, outsideOf(t, c, u)); diff != "" {
+	if diff := cmp.Diff(before, externalResourcesOf(t, c, u)); diff != "" {
 		t.Errorf("a restart changed something: -before +after:\n%s", diff)
 	}
 	if got := stillReady(t, ns, "orders"); got != nil {
@@ -90,7 +90,9 @@ func TestRepeatedCrashes(t *testing.T) {
 	begun, written, done := 0, [tenants]int{}, [tenants]bool{}
 	for k := range kills {
 		if k%(kills/tenants) == 0 {
-			create(t, newTenant(ns, fmt.Sprintf("orders-%d", begun), map[string]any{"deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}}}))
+			create(t, newTenant(ns, fmt.Sprintf("orders-%d", begun), map[string]any{
+				"deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}},
+			}))
 			begun++
 		}
 		// Wait for the next write to a server, unless the Tenant is Ready.
@@ -104,7 +106,7 @@ func TestRepeatedCrashes(t *testing.T) {
 				if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 					return err
 				}
-				n := len(world(t, status(u, "database"), kvPath(u)))
+				n := len(snapshot(t, status(u, "database"), kvPath(u)))
 				progress = progress || n > written[i]
 				written[i], done[i] = n, condition(u, "Ready")["status"] == "True"
 				open = open || !done[i]

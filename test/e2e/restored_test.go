@@ -9,20 +9,20 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// TestKVSecretRestored changes the values of a record without a new version, as restoring a snapshot
+// TestKVSecretRestored changes the values of a KV secret without a new version, as restoring a snapshot
 // does. The role and the Secret must follow soon.
 func TestKVSecretRestored(t *testing.T) {
 	t.Parallel()
 	u, _ := resting(t)
 	path, c := kvPath(u), superuser(t, "postgres")
-	before := outsideOf(t, c, u)
+	before := externalResourcesOf(t, c, u)
 	kv := p.Plane.OpenBao.Root().Logical()
-	record, err := kv.ReadWithContext(t.Context(), openbao.Mount+"/data/"+path)
-	if err != nil || record == nil {
-		t.Fatalf("cannot read record %q", path)
+	baoSecret, err := kv.ReadWithContext(t.Context(), openbao.Mount+"/data/"+path)
+	if err != nil || baoSecret == nil {
+		t.Fatalf("cannot read KV secret %q", path)
 	}
 	tags, _ := kvMetadata(t, path)["custom_metadata"].(map[string]any)
-	data, _ := record.Data["data"].(map[string]any)
+	data, _ := baoSecret.Data["data"].(map[string]any)
 	old, _ := data["password"].(string)
 	other, another := map[string]any{}, rand.Text()
 	for key, value := range data {
@@ -33,15 +33,15 @@ func TestKVSecretRestored(t *testing.T) {
 	}
 
 	if _, err := kv.DeleteWithContext(t.Context(), openbao.Mount+"/metadata/"+path); err != nil {
-		t.Fatalf("cannot delete record %q", path)
+		t.Fatalf("cannot delete KV secret %q", path)
 	}
 	kvWrite(t, "metadata", path, map[string]any{"custom_metadata": tags})
 	kvWrite(t, "data", path, map[string]any{"data": other})
-	eventually(t, "the Secret to have the values of the record, and to work", func(ctx context.Context) error {
+	eventually(t, "the Secret to have the values of the KV secret, and to work", func(ctx context.Context) error {
 		return provenWith(ctx, u)
 	})
 	u = rotated(t, u, u.GetGeneration())
-	now := outsideOf(t, c, u)
+	now := externalResourcesOf(t, c, u)
 	if now.KVVersion != before.KVVersion || now.RoleOID != before.RoleOID || now.DatabaseOID != before.DatabaseOID || now.RoleRow == before.RoleRow {
 		t.Errorf("want only the role to change: %v, then %v", before, now)
 	}

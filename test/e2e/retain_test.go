@@ -26,11 +26,11 @@ func TestRetainedTenant(t *testing.T) {
 	old := tenantReady(t, ns, "orders")
 	data := secretData(t, ns, "orders-db")
 	exec(t, mustLogin(t, data), "CREATE TABLE kept AS SELECT 42 AS n")
-	before := outsideOf(t, c, old)
+	before := externalResourcesOf(t, c, old)
 
 	remove(t, old)
 	allGone(t, ns, "orders")
-	if diff := cmp.Diff(before, outsideOf(t, c, old)); diff != "" {
+	if diff := cmp.Diff(before, externalResourcesOf(t, c, old)); diff != "" {
 		t.Errorf("the deletion changed retained data: -before +after:\n%s", diff)
 	}
 	rows := registryRows(t, old)
@@ -44,7 +44,7 @@ func TestRetainedTenant(t *testing.T) {
 	}
 	custom, _ := kvMetadata(t, kvPath(old))["custom_metadata"].(map[string]any)
 	if custom["terdut-retained"] != "true" {
-		t.Errorf("the record is not marked as retained: %v", custom)
+		t.Errorf("the KV secret is not marked as retained: %v", custom)
 	}
 	kept := mustLogin(t, data)
 	if n := count(t, kept, "SELECT n FROM kept"); n != 42 {
@@ -63,7 +63,7 @@ func TestRetainedTenant(t *testing.T) {
 		}
 		return nil
 	})
-	if diff := cmp.Diff(before, outsideOf(t, c, u)); diff != "" {
+	if diff := cmp.Diff(before, externalResourcesOf(t, c, u)); diff != "" {
 		t.Errorf("the conflict changed retained data: -before +after:\n%s", diff)
 	}
 	if diff := cmp.Diff(rows, registryRows(t, u)); diff != "" {
@@ -71,13 +71,13 @@ func TestRetainedTenant(t *testing.T) {
 	}
 	after, _ := kvMetadata(t, kvPath(old))["custom_metadata"].(map[string]any)
 	if diff := cmp.Diff(custom, after); diff != "" {
-		t.Errorf("the conflict changed the record's metadata: -before +after:\n%s", diff)
+		t.Errorf("the conflict changed the KV secret's metadata: -before +after:\n%s", diff)
 	}
 
 	adopt(t, u, old.GetUID())
 	u = tenantReady(t, ns, "orders")
 	recorded(t, u)
-	now := outsideOf(t, c, u)
+	now := externalResourcesOf(t, c, u)
 	if now.DatabaseOID != before.DatabaseOID || now.RoleOID != before.RoleOID || now.RoleRow != before.RoleRow {
 		t.Errorf("the database or the role was recreated: %+v, was %+v", now, before)
 	}
@@ -87,7 +87,7 @@ func TestRetainedTenant(t *testing.T) {
 	}
 	custom, _ = kvMetadata(t, kvPath(old))["custom_metadata"].(map[string]any)
 	if _, ok := custom["terdut-retained"]; ok {
-		t.Errorf("the adopted record is still marked as retained: %v", custom)
+		t.Errorf("the adopted KV secret is still marked as retained: %v", custom)
 	}
 }
 
@@ -127,17 +127,17 @@ func TestDeletePolicyDelete(t *testing.T) {
 	u := tenantReady(t, ns, "orders")
 	session := mustLogin(t, secretData(t, ns, "orders-db"))
 	exec(t, session, "CREATE TABLE lost AS SELECT 42 AS n", "BEGIN", "LOCK TABLE lost")
-	if o := outsideOf(t, c, u); o.DatabaseOID == 0 || o.RoleOID == 0 || o.KVVersion != 1 {
+	if o := externalResourcesOf(t, c, u); o.DatabaseOID == 0 || o.RoleOID == 0 || o.KVVersion != 1 {
 		t.Fatalf("before the deletion: %+v", o)
 	}
 
 	remove(t, u)
 	allGone(t, ns, "orders")
-	if diff := cmp.Diff(outside{}, outsideOf(t, c, u)); diff != "" {
+	if diff := cmp.Diff(externalResources{}, externalResourcesOf(t, c, u)); diff != "" {
 		t.Errorf("data is left: -want +got:\n%s", diff)
 	}
 	if kvMetadata(t, kvPath(u)) != nil {
-		t.Error("the record's metadata is left")
+		t.Error("the KV secret's metadata is left")
 	}
 	if rows := registryRows(t, u); len(rows) != 0 {
 		t.Errorf("registry rows are left: %+v", rows)

@@ -120,7 +120,7 @@ func rotated(t *testing.T, u *unstructured.Unstructured, generation int64) *unst
 	return waitUntilIdle(t, u.GetNamespace(), u.GetName())
 }
 
-// delivered returns the version of the record that the ExternalSecret uses.
+// delivered returns the version of the KV secret that the ExternalSecret uses.
 func delivered(t *testing.T, ns string) string {
 	t.Helper()
 	l := &unstructured.UnstructuredList{}
@@ -130,7 +130,7 @@ func delivered(t *testing.T, ns string) string {
 	}
 	from, _, _ := unstructured.NestedSlice(l.Items[0].Object, "spec", "dataFrom")
 	if len(from) != 1 {
-		t.Fatalf("the ExternalSecret has %d records, want 1", len(from))
+		t.Fatalf("the ExternalSecret has %d KV secrets, want 1", len(from))
 	}
 	version, _, _ := unstructured.NestedString(from[0].(map[string]any), "extract", "version")
 	return version
@@ -142,12 +142,12 @@ func TestRotation(t *testing.T) {
 	t.Parallel()
 	u, ready := resting(t)
 	ns, c := u.GetNamespace(), superuser(t, "postgres")
-	before, old := outsideOf(t, c, u), secretData(t, u.GetNamespace(), "orders-db")
+	before, old := externalResourcesOf(t, c, u), secretData(t, u.GetNamespace(), "orders-db")
 	s := sample(t, u)
 
 	ready.expect(rotateTenant(t, u, "second"))
 	u = rotated(t, u, u.GetGeneration())
-	now := outsideOf(t, c, u)
+	now := externalResourcesOf(t, c, u)
 	if now.KVVersion != 2 || now.KVVersions != 2 || before.KVVersion != 1 {
 		t.Errorf("the trigger changed the version from %d to %d", before.KVVersion, now.KVVersion)
 	}
@@ -169,7 +169,7 @@ func TestRotation(t *testing.T) {
 	// The same trigger again has no effect.
 	rotateTenant(t, u, "second")
 	reconcile(t, 3, u.GetNamespace())
-	if got := outsideOf(t, c, u); got != now {
+	if got := externalResourcesOf(t, c, u); got != now {
 		t.Errorf("the same trigger changed something: %v, then %v", now, got)
 	}
 
@@ -222,7 +222,7 @@ func TestRotationOverlap(t *testing.T) {
 // rotateWithClients rotates a Tenant several times while two clients log in. One uses what the
 // Secret has at that moment. The other keeps the credential that it has read when it started, and is
 // restarted before the overlap ends. No login may fail, each rotation must write one version of the
-// record, and at most two roles may have LOGIN.
+// KV secret, and at most two roles may have LOGIN.
 func rotateWithClients(t *testing.T, rotations int) {
 	t.Helper()
 	u, ready := resting(t)
@@ -233,10 +233,11 @@ func rotateWithClients(t *testing.T, rotations int) {
 		setRotation(t, u, "overlap", "1h")
 		ready.expect(rotateTenant(t, u, fmt.Sprintf("rotation-%d", i)))
 		u = readyAt(t, u, u.GetGeneration())
-		if version := outsideOf(t, c, u).KVVersion; version != i+2 {
-			t.Errorf("the record has version %d after %d rotations", version, i+1)
+		if version := externalResourcesOf(t, c, u).KVVersion; version != i+2 {
+			t.Errorf("the KV secret has version %d after %d rotations", version, i+1)
 		}
-		if n := count(t, c, "SELECT count(*) FROM pg_roles WHERE rolcanlogin AND pg_has_role(oid, $1, 'MEMBER') AND NOT rolsuper AND NOT rolcreaterole", status(u, "owner")); n != 2 {
+		if n := count(t, c, "SELECT count(*) FROM pg_roles WHERE rolcanlogin AND pg_has_role(oid, $1, 'MEMBER') AND NOT rolsuper AND NOT rolcreaterole",
+			status(u, "owner")); n != 2 {
 			t.Errorf("%d roles have LOGIN during the overlap, want 2", n)
 		}
 		keeper.again(t)
@@ -259,7 +260,7 @@ func TestRotationWithOtherChanges(t *testing.T) {
 	t.Parallel()
 	u, ready := resting(t)
 	ns, c := u.GetNamespace(), superuser(t, "postgres")
-	before := outsideOf(t, c, u)
+	before := externalResourcesOf(t, c, u)
 	change(t, types.NamespacedName{Namespace: ns, Name: "orders"}, u, func() {
 		_ = unstructured.SetNestedField(u.Object, "second", "spec", "rotation", "trigger")
 		_ = unstructured.SetNestedField(u.Object, int64(9), "spec", "connectionLimit")
@@ -267,7 +268,7 @@ func TestRotationWithOtherChanges(t *testing.T) {
 	})
 	ready.expect(u.GetGeneration())
 	u = rotated(t, u, u.GetGeneration())
-	if got := outsideOf(t, c, u); got.KVVersion != 2 || got.KVVersions != 2 || got.RoleOID != before.RoleOID || got.DatabaseOID != before.DatabaseOID {
+	if got := externalResourcesOf(t, c, u); got.KVVersion != 2 || got.KVVersions != 2 || got.RoleOID != before.RoleOID || got.DatabaseOID != before.DatabaseOID {
 		t.Errorf("a trigger with other changes: %v, then %v", before, got)
 	}
 	if err := asSpecified(u); err != nil {
@@ -281,19 +282,21 @@ func TestRotationKilled(t *testing.T) {
 	c := superuser(t, "postgres")
 	steps := []struct {
 		name string
-		seen func(ctx context.Context, u *unstructured.Unstructured, before outside, old map[string][]byte) bool
+		seen func(ctx context.Context, u *unstructured.Unstructured, before externalResources, old map[string][]byte) bool
 	}{
-		{"asked-for", func(context.Context, *unstructured.Unstructured, outside, map[string][]byte) bool { return true }},
-		{"version", func(ctx context.Context, u *unstructured.Unstructured, before outside, _ map[string][]byte) bool {
+		{"asked-for", func(context.Context, *unstructured.Unstructured, externalResources, map[string][]byte) bool {
+			return true
+		}},
+		{"version", func(ctx context.Context, u *unstructured.Unstructured, before externalResources, _ map[string][]byte) bool {
 			v, err := versionOf(ctx, kvPath(u))
 			return err == nil && v > before.KVVersion
 		}},
-		{"role", func(ctx context.Context, u *unstructured.Unstructured, _ outside, _ map[string][]byte) bool {
+		{"role", func(ctx context.Context, u *unstructured.Unstructured, _ externalResources, _ map[string][]byte) bool {
 			row := ""
 			err := c.QueryRow(ctx, "SELECT xmin::text FROM pg_authid WHERE rolname = $1", dbname.SecondLogin(named(u.GetNamespace()))).Scan(&row)
 			return err == nil
 		}},
-		{"Secret", func(ctx context.Context, u *unstructured.Unstructured, _ outside, old map[string][]byte) bool {
+		{"Secret", func(ctx context.Context, u *unstructured.Unstructured, _ externalResources, old map[string][]byte) bool {
 			s := &corev1.Secret{}
 			err := p.Client.Get(ctx, types.NamespacedName{Namespace: u.GetNamespace(), Name: "orders-db"}, s)
 			return err == nil && string(s.Data["password"]) != string(old["password"])
@@ -307,7 +310,7 @@ func TestRotationKilled(t *testing.T) {
 	for i, step := range steps {
 		u := tenants[i]
 		s := sample(t, u)
-		before, old := outsideOf(t, c, u), secretData(t, u.GetNamespace(), "orders-db")
+		before, old := externalResourcesOf(t, c, u), secretData(t, u.GetNamespace(), "orders-db")
 		ready[i].expect(rotateTenant(t, u, "at-"+step.name))
 		eventually(t, step.name+" to change", func(ctx context.Context) error {
 			if !step.seen(ctx, u, before, old) {
@@ -317,7 +320,7 @@ func TestRotationKilled(t *testing.T) {
 		})
 		kill(t)
 		u = rotated(t, u, u.GetGeneration())
-		now := outsideOf(t, c, u)
+		now := externalResourcesOf(t, c, u)
 		if now.KVVersion != before.KVVersion+1 || now.RoleOID != before.RoleOID || now.DatabaseOID != before.DatabaseOID || now.DatabaseRow != before.DatabaseRow {
 			t.Errorf("killed after %s changed: %v, then %v", step.name, before, now)
 		}

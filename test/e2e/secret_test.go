@@ -148,12 +148,12 @@ func sealed(t *testing.T) (unseal func()) {
 	return unseal
 }
 
-// TestKVSecretDeleted verifies that a Secret does not change after its record was deleted.
+// TestKVSecretDeleted verifies that a Secret does not change after its KV secret was deleted.
 func TestKVSecretDeleted(t *testing.T) {
 	t.Parallel()
 	d := deliver(t)
 	if err := p.Plane.OpenBao.Root().KVv2(openbao.Mount).Delete(t.Context(), kvPath(d.tenant)); err != nil {
-		t.Fatal("cannot delete the record")
+		t.Fatal("cannot delete the KV secret")
 	}
 	deliverAgain(t, d.ns, "orders", "deleted", corev1.ConditionFalse)
 	tenantIs(t, d.ns, "orders", func(u *unstructured.Unstructured) error {
@@ -162,13 +162,13 @@ func TestKVSecretDeleted(t *testing.T) {
 		}
 		return nil
 	})
-	d.unchanged(t, "while the record is deleted")
+	d.unchanged(t, "while the KV secret is deleted")
 	if err := p.Plane.OpenBao.Root().KVv2(openbao.Mount).Undelete(t.Context(), kvPath(d.tenant), []int{1}); err != nil {
-		t.Fatal("cannot undelete the record")
+		t.Fatal("cannot undelete the KV secret")
 	}
 	deliverAgain(t, d.ns, "orders", "undeleted", corev1.ConditionTrue)
 	tenantReady(t, d.ns, "orders")
-	d.unchanged(t, "after the record was deleted")
+	d.unchanged(t, "after the KV secret was deleted")
 }
 
 // TestSecretStaysCompleteDuringEdits verifies that a Secret has all keys at any time while its Tenant and the provider
@@ -219,8 +219,10 @@ func TestSecretTemplate(t *testing.T) {
 	data := secretData(t, ns, "orders-db")
 	mustLogin(t, data)
 	for key, want := range map[string]string{
-		"DATABASE_URL": string(data["uri"]) + "&connect_timeout=5", "JDBC_URL": "jdbc:postgresql://" + string(data["host"]) + ":", "DOTNET": "Host=" + string(data["host"]) + ";",
-		"pgpass": string(data["host"]) + ":", "config.json": `{"login": "` + string(data["username"]) + `"}`, "HOSTADDR": string(data["hostaddr"]), "CA": string(data["ca.crt"]),
+		"DATABASE_URL": string(data["uri"]) + "&connect_timeout=5", "JDBC_URL": "jdbc:postgresql://" + string(data["host"]) + ":",
+		"DOTNET": "Host=" + string(data["host"]) + ";",
+		"pgpass": string(data["host"]) + ":", "config.json": `{"login": "` + string(data["username"]) + `"}`, "HOSTADDR": string(data["hostaddr"]),
+		"CA": string(data["ca.crt"]),
 	} {
 		if !strings.HasPrefix(string(data[key]), want) {
 			t.Errorf("key %s has a wrong value", key) // Without the value, which has a password.

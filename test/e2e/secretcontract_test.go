@@ -21,7 +21,8 @@ import (
 // contract applies a SecretContract for the Secret orders-db.
 func contract(t *testing.T, ns, spec string) *unstructured.Unstructured {
 	t.Helper()
-	manifest := fmt.Sprintf("apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: orders, namespace: %s}\nspec:\n  secretRef: {name: orders-db}\n%s", ns, spec)
+	manifest := fmt.Sprintf("apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: orders, namespace: "+
+		"%s}\nspec:\n  secretRef: {name: orders-db}\n%s", ns, spec)
 	if err := p.Apply(t.Context(), []byte(manifest)); err != nil {
 		t.Fatalf("cannot apply contract: %v", err)
 	}
@@ -152,7 +153,8 @@ func TestContractWorkload(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	writeSecret(t, ns, map[string]string{"password": "x"}, nil)
-	u := contract(t, ns, "  requiredKeys: [{name: password}]\n  workloadRefs: [{kind: Deployment, name: api, containers: [api]}]\n  policy: {requireWorkloadReference: true}\n")
+	u := contract(t, ns, "  requiredKeys: [{name: password}]\n  workloadRefs: [{kind: Deployment, name: api, containers: "+
+		"[api]}]\n  policy: {requireWorkloadReference: true}\n")
 	says(t, u, "Satisfied", "False WorkloadNotFound")
 
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "api"}}
@@ -170,7 +172,9 @@ func TestContractWorkload(t *testing.T) {
 	}
 	change(t, client.ObjectKeyFromObject(d), d, func() {
 		d.Spec.Template.Spec.Containers[0].Env = nil
-		d.Spec.Template.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: "orders-db"}}}}
+		d.Spec.Template.Spec.Containers[0].EnvFrom = []corev1.EnvFromSource{
+			{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: "orders-db"}}},
+		}
 	})
 	says(t, u, "Satisfied", "True RulesSatisfied")
 	if err := p.Client.Delete(t.Context(), d); err != nil {
@@ -187,7 +191,8 @@ func TestExternalSecretIsReadyAndWrong(t *testing.T) {
 	create(t, newTenant(ns, name, nil))
 	tenantReady(t, ns, name)
 	es := externalSecretOf(t, ns, name)
-	u := contract(t, ns, fmt.Sprintf("  requiredKeys: [{name: password}, {name: uri, format: URI}]\n  externalSecretRef: {name: %s}\n  policy: {requireExternalSecretReady: true}\n", es.GetName()))
+	u := contract(t, ns, fmt.Sprintf("  requiredKeys: [{name: password}, {name: uri, format: URI}]\n  externalSecretRef: {name: "+
+		"%s}\n  policy: {requireExternalSecretReady: true}\n", es.GetName()))
 	says(t, u, "Satisfied", "True RulesSatisfied")
 
 	// Another ExternalSecret writes the same Secret.
@@ -243,6 +248,7 @@ func TestContractWritesNothingWhenIdle(t *testing.T) {
 		t.Fatal(err)
 	}
 	if u.GetResourceVersion() != was || c.ResourceVersion != wasCheck {
-		t.Errorf("during 10 polls the contract or its SecretCheck changed: resourceVersions were %s and %s, now %s and %s", was, wasCheck, u.GetResourceVersion(), c.ResourceVersion)
+		t.Errorf("during 10 polls the contract or its SecretCheck changed: resourceVersions were %s and %s, now %s and %s", was, wasCheck,
+			u.GetResourceVersion(), c.ResourceVersion)
 	}
 }

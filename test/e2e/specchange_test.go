@@ -12,15 +12,15 @@ import (
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 )
 
-// claims records the generations for which a Tenant reported Ready, and whether that was true.
-type claims struct {
+// readyReports records the generations for which a Tenant reported Ready, and whether that was true.
+type readyReports struct {
 	mu   sync.Mutex
 	of   map[int64]bool
 	lies []string
 }
 
 // look checks one version of the Tenant.
-func (c *claims) look(u *unstructured.Unstructured) {
+func (c *readyReports) look(u *unstructured.Unstructured) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	g := observedGeneration(u)
@@ -34,7 +34,7 @@ func (c *claims) look(u *unstructured.Unstructured) {
 }
 
 // check verifies that a generation was reported Ready or not, and that all reports were true.
-func (c *claims) check(t *testing.T, generation int64, want bool) {
+func (c *readyReports) check(t *testing.T, generation int64, want bool) {
 	t.Helper()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,10 +52,10 @@ func observedGeneration(u *unstructured.Unstructured) int64 {
 }
 
 // restingTenant returns an idle Tenant and the record of its status since its creation.
-func restingTenant(t *testing.T) (*unstructured.Unstructured, *claims) {
+func restingTenant(t *testing.T) (*unstructured.Unstructured, *readyReports) {
 	t.Helper()
 	ns := namespace(t)
-	c := &claims{of: map[int64]bool{}}
+	c := &readyReports{of: map[int64]bool{}}
 	watchTenants(t, ns, c.look)
 	create(t, newTenant(ns, "orders", map[string]any{"deletionPolicy": "Delete"}))
 	return waitUntilIdle(t, ns, "orders"), c

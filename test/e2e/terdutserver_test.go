@@ -29,7 +29,9 @@ var teamKinds = []schema.GroupVersionKind{
 }
 
 // serverKinds are the kinds that a TerdutServer is composed of.
-var serverKinds = append(slices.Clone(teamKinds), oncallv1alpha1.BootstrapGroupVersionKind, schema.GroupVersionKind{Group: "apps", Version: "v1", Kind: "Deployment"})
+var serverKinds = append(slices.Clone(teamKinds), oncallv1alpha1.BootstrapGroupVersionKind, schema.GroupVersionKind{
+	Group: "apps", Version: "v1", Kind: "Deployment",
+})
 
 // TestTerdutServer verifies the life of the example: it becomes Ready with a TerdutTeam of another
 // namespace, changes, gets a new database password, is deleted, and is recreated on the same

@@ -23,10 +23,16 @@ func TestApplicationTeam(t *testing.T) {
 	t.Parallel()
 	ns, shop, other := namespace(t), namespace(t), namespace(t)
 	create(t, serverWith(ns, map[string]any{
-		"database":     map[string]any{"dsn": "postgres://unused@127.0.0.1/none"},
-		"env":          []any{map[string]any{"name": "TERDUT_DATABASE_DSN", "value": ""}}, // The server stores nothing.
-		"allowedTeams": map[string]any{"namespaces": map[string]any{"from": "Selector", "selector": map[string]any{"matchLabels": map[string]any{corev1.LabelMetadataName: shop}}}},
-		"teams":        []any{map[string]any{"name": "platform", "escalation": map[string]any{"levels": []any{map[string]any{"timeout": "5m", "targets": []any{map[string]any{"kind": "oncall"}}}}}}},
+		"database": map[string]any{"dsn": "postgres://unused@127.0.0.1/none"},
+		"env":      []any{map[string]any{"name": "TERDUT_DATABASE_DSN", "value": ""}}, // The server stores nothing.
+		"allowedTeams": map[string]any{
+			"namespaces": map[string]any{"from": "Selector", "selector": map[string]any{"matchLabels": map[string]any{corev1.LabelMetadataName: shop}}},
+		},
+		"teams": []any{
+			map[string]any{
+				"name": "platform", "escalation": map[string]any{"levels": []any{map[string]any{"timeout": "5m", "targets": []any{map[string]any{"kind": "oncall"}}}}},
+			},
+		},
 	}))
 	server := onCallReady(t, terdutv1alpha1.TerdutServerGroupVersionKind, ns, "terdut")
 	before := onServerSide(t, ns, "terdut")
@@ -92,7 +98,7 @@ func TestApplicationTeam(t *testing.T) {
 }
 
 // applicationTeam returns a client with the token of a ServiceAccount. In some namespaces it has
-// the role of docs/roles.md for application teams with on-call teams, and no other rights.
+// the role of docs/roles.md for application teams with on-call teams, and no other permissions.
 func applicationTeam(t *testing.T, namespaces ...string) client.Client {
 	t.Helper()
 	create(t, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespaces[0], Name: "deployer"}})

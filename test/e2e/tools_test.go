@@ -82,7 +82,8 @@ func TestTools(t *testing.T) {
 
 	kubectl("delete", "--cascade=foreground", "--timeout=4m", "terdutserver/terdut", "terdutteam/shop")
 	kubectl("delete", "--cascade=foreground", "--timeout=4m", "tenant/bills", "tenant/terdut", "secretcontract/orders")
-	waitForNone(t, ns, terdutv1alpha1.TenantGroupVersionKind, terdutv1alpha1.TerdutServerGroupVersionKind, terdutv1alpha1.TerdutTeamGroupVersionKind, postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind, externalSecretKind)
+	waitForNone(t, ns, terdutv1alpha1.TenantGroupVersionKind, terdutv1alpha1.TerdutServerGroupVersionKind, terdutv1alpha1.TerdutTeamGroupVersionKind,
+		postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind, externalSecretKind)
 }
 
 // managedResources are the composed kinds, as kubectl get prints them.

@@ -82,7 +82,7 @@ func TestUnmanagedResources(t *testing.T) {
 				root := p.Plane.OpenBao.Root()
 				kv := root.KVv2(openbao.Mount)
 				if _, err := kv.Put(t.Context(), "tenants/"+ns+"/orders", map[string]any{"password": password, "other": 1}); err != nil {
-					t.Fatalf("cannot write record: %v", err)
+					t.Fatalf("cannot write KV secret: %v", err)
 				}
 				_, err := root.Logical().WriteWithContext(t.Context(), openbao.Mount+"/metadata/tenants/"+ns+"/orders", map[string]any{
 					"max_versions": 3, "custom_metadata": map[string]any{"team": "x", "purpose": "other people's"},
@@ -112,7 +112,7 @@ func TestUnmanagedResources(t *testing.T) {
 			db := named(ns)
 			tc.prepare(t, ns, db)
 			look := func() facts {
-				f := world(t, db, "tenants/"+ns+"/orders")
+				f := snapshot(t, db, "tenants/"+ns+"/orders")
 				if name == "Secret" {
 					for k, v := range secretFacts(t, ns, "orders-db") {
 						f[k] = v
@@ -159,7 +159,7 @@ func TestDuplicateDatabaseName(t *testing.T) {
 	first.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionDelete
 	create(t, first)
 	becomes(t, first, xpv2.TypeReady, corev1.ConditionTrue, "")
-	before := world(t, name, "none")
+	before := snapshot(t, name, "none")
 
 	passwordSecret(t, loser, "password")
 	second := newDatabase(loser, "second", name)
@@ -178,7 +178,7 @@ func TestDuplicateDatabaseName(t *testing.T) {
 	if w := log.writes(t); len(w) > 0 {
 		t.Errorf("the second Tenant wrote: %q", w)
 	}
-	if diff := before.changes(world(t, name, "none")); len(diff) > 0 {
+	if diff := before.changes(snapshot(t, name, "none")); len(diff) > 0 {
 		t.Errorf("the second Tenant changed data of the first one: %q", diff)
 	}
 	if !logsIn(t, name, name, password) {
@@ -188,7 +188,7 @@ func TestDuplicateDatabaseName(t *testing.T) {
 	// After the first Tenant is deleted, a third one can use the name.
 	remove(t, first)
 	waitForDeletion(t, first)
-	if left := world(t, name, "none"); len(left) > 0 {
+	if left := snapshot(t, name, "none"); len(left) > 0 {
 		t.Errorf("%d facts are left after the deletion", len(left))
 	}
 	third := newDatabase(loser, "third", name)

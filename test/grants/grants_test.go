@@ -180,8 +180,8 @@ func remembers(t *testing.T, text string) bool {
 	defer func() { _ = mem.Close() }()
 	for line := range strings.Lines(string(maps)) {
 		var from, to int64
-		var rights string
-		if _, err := fmt.Sscanf(line, "%x-%x %s", &from, &to, &rights); err != nil || !strings.HasPrefix(rights, "rw") {
+		var permissions string
+		if _, err := fmt.Sscanf(line, "%x-%x %s", &from, &to, &permissions); err != nil || !strings.HasPrefix(permissions, "rw") {
 			continue
 		}
 		b := make([]byte, to-from)

@@ -54,7 +54,8 @@ func apply(t *testing.T, format string, args ...any) {
 // contract applies a SecretContract named orders for the Secret orders-db, and returns its uid.
 func contract(t *testing.T, ns, spec string) types.UID {
 	t.Helper()
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: orders, namespace: %s}\nspec: {secretRef: {name: orders-db}, %s}", ns, spec)
+	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: orders, namespace: %s}\nspec: "+
+		"{secretRef: {name: orders-db}, %s}", ns, spec)
 	c := &terdutv1alpha1.SecretContract{}
 	if err := p.Client.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "orders"}, c); err != nil {
 		t.Fatal(err)

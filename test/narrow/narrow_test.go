@@ -133,7 +133,8 @@ func namespaceDeleted(t *testing.T) {
 			return err
 		}
 		for _, c := range ns.Status.Conditions {
-			if c.Type == corev1.NamespaceContentRemaining && c.Message == "Some resources are remaining: rolebindings.rbac.authorization.k8s.io has 1 resource instances" {
+			if c.Type == corev1.NamespaceContentRemaining &&
+				c.Message == "Some resources are remaining: rolebindings.rbac.authorization.k8s.io has 1 resource instances" {
 				return nil
 			}
 		}
@@ -141,7 +142,8 @@ func namespaceDeleted(t *testing.T) {
 	})
 	notForbidden(t)
 	release := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))
-	if err := p.Client.Patch(t.Context(), &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: "billing", Name: "provider-terdut:namespace"}}, release); err != nil {
+	if err := p.Client.Patch(t.Context(), &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: "billing", Name: "provider-terdut:namespace"}},
+		release); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the namespace to be deleted", func(ctx context.Context) error {
@@ -178,7 +180,8 @@ func reach(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for ns, want := range map[string]bool{"shop": true, "billing": true, local.SystemNamespace: true, "elsewhere": false, "kube-system": false, "default": false, "": false} {
+	for ns, want := range map[string]bool{"shop": true, "billing": true, local.SystemNamespace: true, "elsewhere": false, "kube-system": false,
+		"default": false, "": false} {
 		if ns != "" {
 			s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "reach"}}
 			if err := p.Client.Create(t.Context(), s); err != nil {
@@ -238,14 +241,15 @@ func may(t *testing.T, verb, ns string) bool {
 }
 
 // work is done in the namespaces that are watched by a provider that started with the narrow
-// rights, and nowhere else.
+// permissions, and nowhere else.
 func work(t *testing.T) {
 	if err := p.Runtime.Restart(t.Context(), product.Provider); err != nil {
 		t.Fatal(err)
 	}
 	for _, ns := range []string{"shop", "elsewhere"} {
 		apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: {deletionPolicy: Delete}", ns)
-		apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {namespace: %s, name: orders}\nspec: {secretRef: {name: orders-db}, requiredKeys: [{name: uri}]}", ns)
+		apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {namespace: %s, name: orders}\nspec: "+
+			"{secretRef: {name: orders-db}, requiredKeys: [{name: uri}]}", ns)
 	}
 	tenant, contract := object(terdutv1alpha1.TenantGroupVersionKind, "shop", "orders"), object(terdutv1alpha1.SecretContractGroupVersionKind, "shop", "orders")
 	for _, u := range []*unstructured.Unstructured{tenant, contract} {

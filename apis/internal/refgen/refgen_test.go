@@ -117,9 +117,12 @@ func TestConditions(t *testing.T) {
 	cases := map[string]struct {
 		reason, kind, status, want string
 	}{
-		"Managed":   {"The field has a link.", "Team", field, "| `status.conditions` | list of conditions | | | See [conditions and reasons](reasons.md#team). |"},
-		"Composite": {"Crossplane adds the conditions, so the schema does not have them.", "Tenant", "ready: {type: boolean}", "`status.conditions`: see [conditions and reasons](reasons.md#tenant)"},
-		"Unknown":   {"There is no link for this kind.", "Widget", field, ""},
+		"Managed": {"The field has a link.", "Team", field, "| `status.conditions` | list of conditions | | | See [conditions and reasons](reasons.md#team). |"},
+		"Composite": {
+			"Crossplane adds the conditions, so the schema does not have them.", "Tenant", "ready: {type: boolean}",
+			"`status.conditions`: see [conditions and reasons](reasons.md#tenant)",
+		},
+		"Unknown": {"There is no link for this kind.", "Widget", field, ""},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -195,7 +198,8 @@ spec:
 	}
 	want := map[string]string{
 		"ClusterConfig": "`ClusterConfigs`.\n\n### ClusterConfig: spec\n\n| field | type | default | limits | description |\n| --- | --- | --- | --- | --- |\n" +
-			"| `spec.host` | string |  | at least 1 characters |  |\n| `spec.limits` | object |  |  |  |\n| `spec.limits.most` | integer |  |  |  |\n| `spec.port` | integer |  |  |  |\n",
+			"| `spec.host` | string |  | at least 1 characters |  |\n| `spec.limits` | object |  |  |  |\n| `spec.limits.most` | " +
+			"integer |  |  |  |\n| `spec.port` | integer |  |  |  |\n",
 		"Config": "`Configs`.\n\nIt has the fields of a [ClusterConfig](#clusterconfig), except `spec.limits`. The tables have the fields that differ.\n\n" +
 			"### Config: spec\n\n| field | type | default | limits | description |\n| --- | --- | --- | --- | --- |\n" +
 			"| `spec.host` | string |  |  |  |\n| `spec.users` | label selector |  |  |  |\n",

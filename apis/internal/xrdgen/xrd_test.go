@@ -49,9 +49,13 @@ func TestRoundTrip(t *testing.T) {
 		kind   string
 		scope  extv1.ResourceScope
 	}{
-		"Namespaced":     {reason: "The composite resource has the original kind.", derive: xcrd.ForCompositeResource, kind: "Widget", scope: extv1.NamespaceScoped},
-		"Claim":          {reason: "The claim has the original kind.", claims: true, derive: xcrd.ForCompositeResourceClaim, kind: "Widget", scope: extv1.NamespaceScoped},
-		"ClaimComposite": {reason: "The composite resource of a claim is cluster-scoped.", claims: true, derive: xcrd.ForCompositeResource, kind: "XWidget", scope: extv1.ClusterScoped},
+		"Namespaced": {reason: "The composite resource has the original kind.", derive: xcrd.ForCompositeResource, kind: "Widget", scope: extv1.NamespaceScoped},
+		"Claim": {
+			reason: "The claim has the original kind.", claims: true, derive: xcrd.ForCompositeResourceClaim, kind: "Widget", scope: extv1.NamespaceScoped,
+		},
+		"ClaimComposite": {
+			reason: "The composite resource of a claim is cluster-scoped.", claims: true, derive: xcrd.ForCompositeResource, kind: "XWidget", scope: extv1.ClusterScoped,
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

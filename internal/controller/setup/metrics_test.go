@@ -17,7 +17,8 @@ import (
 func TestLostData(t *testing.T) {
 	b := fake.NewClientBuilder().WithScheme(scheme(t))
 	for name, c := range map[string]xpv2.Condition{
-		"ready": xpv2.Available(), "taken": NotReady(v1alpha1.ReasonConflict, ""), "lost": NotReady(v1alpha1.ReasonDataLost, ""), "also-lost": NotReady(v1alpha1.ReasonDataLost, ""),
+		"ready": xpv2.Available(), "taken": NotReady(v1alpha1.ReasonConflict, ""), "lost": NotReady(v1alpha1.ReasonDataLost, ""),
+		"also-lost": NotReady(v1alpha1.ReasonDataLost, ""),
 	} {
 		s := &v1alpha1.BaoSecret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
 		s.SetConditions(c)

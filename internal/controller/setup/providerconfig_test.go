@@ -369,12 +369,18 @@ func TestConfigOfTeams(t *testing.T) {
 		terminating bool
 		want        bool
 	}{
-		"None":                 {reason: "Nothing refers to the config."},
-		"Own":                  {reason: "A Team of the same namespace uses it.", teams: []client.Object{team("ops", "ops")}, want: true},
-		"OwnTerminating":       {reason: "The Team is deleted with the namespace and needs the config for that.", teams: []client.Object{team("ops", "ops")}, terminating: true, want: true},
-		"Other":                {reason: "A Team of another namespace uses it.", teams: []client.Object{team("shop", "ops")}, want: true},
-		"OtherTerminating":     {reason: "The Team stays, and must not block the deletion of the namespace.", teams: []client.Object{team("shop", "ops")}, terminating: true},
-		"OtherDeleting":        {reason: "The Team needs the config for its deletion.", teams: []client.Object{team("shop", "ops", deleting)}, terminating: true, want: true},
+		"None": {reason: "Nothing refers to the config."},
+		"Own":  {reason: "A Team of the same namespace uses it.", teams: []client.Object{team("ops", "ops")}, want: true},
+		"OwnTerminating": {
+			reason: "The Team is deleted with the namespace and needs the config for that.", teams: []client.Object{team("ops", "ops")}, terminating: true, want: true,
+		},
+		"Other": {reason: "A Team of another namespace uses it.", teams: []client.Object{team("shop", "ops")}, want: true},
+		"OtherTerminating": {
+			reason: "The Team stays, and must not block the deletion of the namespace.", teams: []client.Object{team("shop", "ops")}, terminating: true,
+		},
+		"OtherDeleting": {
+			reason: "The Team needs the config for its deletion.", teams: []client.Object{team("shop", "ops", deleting)}, terminating: true, want: true,
+		},
 		"OtherServer":          {reason: "The Team refers to a config of its own namespace.", teams: []client.Object{team("shop", "shop")}},
 		"ProviderConfigRefToo": {reason: "A serverRef overrides the providerConfigRef.", teams: []client.Object{team("shop", "bank")}},
 	} {

@@ -37,12 +37,13 @@ type fairQueue struct {
 
 func newFairQueue(name string, r workqueue.TypedRateLimiter[reconcile.Request], limit int) *fairQueue {
 	t := &roundRobin{limit: limit, waiting: map[string][]reconcile.Request{}, running: map[string]int{}}
-	return &fairQueue{roundRobin: t, TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(r, workqueue.TypedRateLimitingQueueConfig[reconcile.Request]{
-		DelayingQueue: workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[reconcile.Request]{
-			Name:  name,
-			Queue: workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: t}),
-		}),
-	})}
+	return &fairQueue{roundRobin: t, TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(r,
+		workqueue.TypedRateLimitingQueueConfig[reconcile.Request]{
+			DelayingQueue: workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[reconcile.Request]{
+				Name:  name,
+				Queue: workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: t}),
+			}),
+		})}
 }
 
 // Done implements workqueue.TypedInterface. It wakes no other worker, because the worker that calls

@@ -68,7 +68,8 @@ func reportMissing(o Options, controller string, kind schema.GroupVersionKind) {
 	name := kind.GroupKind().String()
 	missing.WithLabelValues(name).Set(1)
 	log := time.AfterFunc(missingLogged, func() {
-		o.Logger.Info("Controller waits for a kind that the API server does not serve. Is it activated by a ManagedResourceActivationPolicy?", "controller", controller, "kind", name)
+		o.Logger.Info("Controller waits for a kind that the API server does not serve. Is it activated by a ManagedResourceActivationPolicy?", "controller",
+			controller, "kind", name)
 	})
 	o.Gate.Register(func() {
 		log.Stop()

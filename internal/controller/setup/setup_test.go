@@ -34,7 +34,8 @@ func TestGated(t *testing.T) {
 	}
 
 	g := &opener{}
-	if err := Gated(Options{Options: controller.Options{Gate: g, Logger: logging.NewNopLogger()}}, "BaoSecret", start, v1alpha1.BaoSecretGroupVersionKind); err != nil || calls != 1 {
+	if err := Gated(Options{Options: controller.Options{Gate: g, Logger: logging.NewNopLogger()}}, "BaoSecret", start,
+		v1alpha1.BaoSecretGroupVersionKind); err != nil || calls != 1 {
 		t.Errorf("with a closed gate: want no call, got %d and %v", calls-1, err)
 	}
 	defer func() {
@@ -56,7 +57,8 @@ func TestMissingKind(t *testing.T) {
 		lines, started := []string{}, false
 		log := logging.NewLogrLogger(funcr.New(func(_, args string) { lines = append(lines, args) }, funcr.Options{}))
 		g := &gate.Gate[schema.GroupVersionKind]{}
-		if err := Gated(Options{Options: controller.Options{Gate: g, Logger: log}}, "Example", func() error { started = true; return nil }, served, absent); err != nil {
+		if err := Gated(Options{Options: controller.Options{Gate: g, Logger: log}}, "Example", func() error { started = true; return nil }, served,
+			absent); err != nil {
 			t.Fatal(err)
 		}
 		g.Set(served, true)

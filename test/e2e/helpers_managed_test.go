@@ -110,9 +110,9 @@ func ownConfigs(t *testing.T, name string) (*postgresqlv1alpha1.ClusterProviderC
 
 // ownPair returns a PGDatabase and a BaoSecret with these provider configs.
 func ownPair(ns, object, config, name, path string) (*postgresqlv1alpha1.PGDatabase, *openbaov1alpha1.BaoSecret) {
-	db, record := newDatabase(ns, object, name), newRecord(ns, object, path)
-	db.Spec.ProviderConfigReference.Name, record.Spec.ProviderConfigReference.Name = config, config
-	return db, record
+	db, baoSecret := newDatabase(ns, object, name), newBaoSecret(ns, object, path)
+	db.Spec.ProviderConfigReference.Name, baoSecret.Spec.ProviderConfigReference.Name = config, config
+	return db, baoSecret
 }
 
 // bothReady waits until both objects are Ready.
@@ -141,7 +141,7 @@ func allow[O client.Object](t *testing.T, o O, f func(O)) {
 func kvWrite(t *testing.T, part, path string, data map[string]any) {
 	t.Helper()
 	if _, err := p.Plane.OpenBao.Root().Logical().WriteWithContext(t.Context(), openbao.Mount+"/"+part+"/"+path, data); err != nil {
-		t.Fatalf("cannot write %s of record %q", part, path)
+		t.Fatalf("cannot write %s of KV secret %q", part, path)
 	}
 }
 
@@ -200,11 +200,11 @@ func externalSecretOf(t *testing.T, ns, tenant string) *unstructured.Unstructure
 	return &l.Items[0]
 }
 
-// eventuallyWorld waits until the facts about the servers pass a check.
-func eventuallyWorld(t *testing.T, what, name, path string, check func(facts) bool) {
+// eventuallyOnServers waits until the facts about the servers pass a check.
+func eventuallyOnServers(t *testing.T, what, name, path string, check func(facts) bool) {
 	t.Helper()
 	eventually(t, what, func(context.Context) error {
-		if !check(world(t, name, path)) {
+		if !check(snapshot(t, name, path)) {
 			return errors.New("not yet")
 		}
 		return nil

@@ -38,8 +38,8 @@ func (f facts) changes(now facts) []string {
 	})
 }
 
-// world returns the facts about a role, its database, their registry rows and an OpenBao record.
-func world(t *testing.T, name, path string) facts {
+// snapshot returns the facts about a role, its database, their registry rows and a KV secret.
+func snapshot(t *testing.T, name, path string) facts {
 	t.Helper()
 	f := facts{}
 	c := superuser(t, "postgres")
@@ -57,12 +57,12 @@ func world(t *testing.T, name, path string) facts {
 		defer r.Close(context.Background())
 		// A new registry has no table yet.
 		if count(t, r, "SELECT count(to_regclass('terdut_registry.object'))") == 0 {
-			f.record(t, path)
+			f.baoSecret(t, path)
 			return f
 		}
 		f.query(t, r, "registry/", `SELECT o.kind || '.' || key, value::text FROM terdut_registry.object o, jsonb_each(to_jsonb(o)) WHERE name = $1`, name)
 	}
-	f.record(t, path)
+	f.baoSecret(t, path)
 	return f
 }
 
@@ -86,13 +86,13 @@ func (f facts) query(t *testing.T, c *pgx.Conn, prefix, sql string, args ...any)
 	}
 }
 
-// record adds the facts about an OpenBao record.
-func (f facts) record(t *testing.T, path string) {
+// baoSecret adds the facts about a KV secret.
+func (f facts) baoSecret(t *testing.T, path string) {
 	t.Helper()
 	for _, part := range []string{"metadata", "data"} {
 		s, err := p.Plane.OpenBao.Root().Logical().ReadWithContext(t.Context(), openbao.Mount+"/"+part+"/"+path)
 		if err != nil {
-			t.Fatalf("cannot read record %q: %v", path, err)
+			t.Fatalf("cannot read KV secret %q: %v", path, err)
 		}
 		if s == nil {
 			continue
@@ -100,7 +100,7 @@ func (f facts) record(t *testing.T, path string) {
 		for k, v := range s.Data {
 			b, err := json.Marshal(v)
 			if err != nil {
-				t.Fatalf("cannot encode %s of record %q", part, path)
+				t.Fatalf("cannot encode %s of KV secret %q", part, path)
 			}
 			f["record/"+part+"/"+k] = string(b)
 		}
@@ -155,8 +155,8 @@ func newDatabase(ns, object, name string) *postgresqlv1alpha1.PGDatabase {
 	return d
 }
 
-// newRecord returns a BaoSecret with a generated password.
-func newRecord(ns, object, path string) *openbaov1alpha1.BaoSecret {
+// newBaoSecret returns a BaoSecret with a generated password.
+func newBaoSecret(ns, object, path string) *openbaov1alpha1.BaoSecret {
 	s := &openbaov1alpha1.BaoSecret{}
 	s.SetGroupVersionKind(openbaov1alpha1.BaoSecretGroupVersionKind)
 	s.Namespace, s.Name = ns, object
