@@ -40,7 +40,7 @@ jobs:
         git -c http.extraheader="AUTHORIZATION: basic $(printf 'x-access-token:%s' "$TOKEN" | base64 -w0)" fetch -q --tags origin "$REF"
         git checkout -q FETCH_HEAD
     - name: Install promtool
-      if: matrix.command == 'hack/test release'
+      if: matrix.command == 'hack/test release' || matrix.command == 'hack/test disruptions'
       run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends promtool
     - name: Run
       env:

@@ -26,8 +26,8 @@ func TestContractBadInput(t *testing.T) {
 		"BatchOfApps":   {"  requiredKeys: [{name: a}]\n  workloadRefs: [{kind: Job, name: a}]\n", "batch/v1 has Job and CronJob"},
 		"PatternTooBig": {"  requiredKeys: [{name: a, pattern: " + strings.Repeat("a", 1025) + "}]\n", "spec.requiredKeys[0].pattern"},
 	} {
-		manifest := fmt.Sprintf("apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: bad, namespace: "+
-			"%s}\nspec:\n  secretRef: {name: orders-db}\n%s", ns, tc.spec)
+		manifest := fmt.Sprintf("apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: bad, namespace: %s}\n"+
+			"spec:\n  secretRef: {name: orders-db}\n%s", ns, tc.spec)
 		if err := p.Apply(t.Context(), []byte(manifest)); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: got error %v, want one with %q", name, err, tc.want)
 		}

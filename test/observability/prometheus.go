@@ -13,8 +13,6 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"sigs.k8s.io/yaml"
-
-	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 )
 
 // Series maps a series, such as up{job="a"}, to its value in each minute, in the notation of promtool.
@@ -40,9 +38,9 @@ func (s Series) Verify(ctx context.Context, at string, queries ...string) error 
 	if err != nil {
 		return err
 	}
-	promtool, err := toolchain.Binary(ctx, toolchain.Promtool)
+	promtool, err := exec.LookPath("promtool")
 	if err != nil {
-		return err
+		return fmt.Errorf("install the package promtool or prometheus: %w", err)
 	}
 	cmd := exec.CommandContext(ctx, promtool, "test", "rules", "/dev/stdin")
 	cmd.Stdin = bytes.NewReader(file)

@@ -16,7 +16,6 @@ const (
 	KVServer              = "kv-server"
 	ExternalSecrets       = "external-secrets"
 	CrossplaneCLI         = "crossplane-cli"
-	Promtool              = "promtool"
 )
 
 // Plane lists the tools of a control plane.
@@ -101,7 +100,6 @@ var tools = map[string]tool{
 		}},
 	},
 	CrossplaneCLI: {module: "crossplane-cli", pkg: "github.com/crossplane/cli/v2/cmd/crossplane", cost: 3 * time.Minute},
-	Promtool:      {installed: []program{{name: "promtool", args: "--version", oldest: version{2, 34}}}, conda: "prometheus=2.34"},
 }
 
 // Names of the modules for ModuleDir.
