@@ -108,9 +108,6 @@ func TestBootstrapOnce(t *testing.T) {
 	w := newWorld(t)
 	_, err := w.admin.Bootstrap(w.ctx, "again", "again@terdut.example")
 	wants(t, "the second bootstrap", err, terdut.ReasonForbidden)
-	if want := "cannot bootstrap server: the server has users already (status 403)"; err == nil || err.Error() != want {
-		t.Errorf("want %q, got %v", want, err)
-	}
 	if n := w.server.Count("POST", "/api/bootstrap", "anonymous"); n != 1 {
 		t.Errorf("want one bootstrap without a key, got %d", n)
 	}

@@ -5,18 +5,21 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
+	"time"
 	"unicode"
 )
 
 const (
 	// maxDetail is the maximum length of the server's message in an error, in bytes.
 	maxDetail = 256
-	// window is the length in bytes of the shortest part of a key that a message must not contain.
-	window = 8
-	// maxHexRun is the maximum number of successive hexadecimal digits in a message. Keys have 64.
-	maxHexRun = 31
+	// keyFragment is the length in bytes of the shortest part of a key that a message must not contain.
+	keyFragment = 8
 )
+
+// keyPattern matches half of a key, which has 64 hexadecimal digits.
+var keyPattern = regexp.MustCompile(`[0-9a-fA-F]{32}`)
 
 // classify returns the error for a response that is not a success.
 func (c *Client) classify(r request, resp *response) *Error {
@@ -24,11 +27,9 @@ func (c *Client) classify(r request, resp *response) *Error {
 		Error *string `json:"error"`
 	}
 	isAPIError := json.Unmarshal(resp.body, &body) == nil && body.Error != nil && !isPage(resp.header)
-	e := r.error(ReasonNotAPI, "the response is not from the API")
-	e.Status = resp.status
 	// An error of the API means that nothing was changed. After an internal error, or an error of a
 	// proxy, a write may have been carried out.
-	e.Uncertain = r.isWrite()
+	e := r.unexpected(resp, "the response is not from the API")
 	certain := func(reason Reason, detail string) {
 		e.Reason, e.detail, e.Uncertain = reason, detail, false
 	}
@@ -41,17 +42,17 @@ func (c *Client) classify(r request, resp *response) *Error {
 		}
 		return e
 	case resp.status == http.StatusTooManyRequests:
-		certain(ReasonRateLimited, "the server is rate limiting")
-		d, ok := retryAfter(resp.header, c.limits.now())
+		certain(ReasonRateLimited, errPaused.Error())
+		d, ok := retryAfter(resp.header, time.Now())
 		if !ok {
 			d = defaultPause
 		}
-		e.RetryAfter = c.limits.pause(c.server(), d)
+		serverLimits.pause(c.server(), d)
 		return e
 	case resp.status >= 500 || resp.status == http.StatusRequestTimeout:
 		e.Reason, e.detail = ReasonUnavailable, "the server is not available"
-		if d, ok := retryAfter(resp.header, c.limits.now()); ok && resp.status == http.StatusServiceUnavailable {
-			e.RetryAfter = c.limits.pause(c.server(), d)
+		if d, ok := retryAfter(resp.header, time.Now()); ok && resp.status == http.StatusServiceUnavailable {
+			serverLimits.pause(c.server(), d)
 		}
 	case isPage(resp.header):
 		return e
@@ -113,22 +114,11 @@ func (c *Client) printable(s string) string {
 // mayRepeatKey reports whether a message contains a part of the client's key, or anything else that
 // looks like a key.
 func (c *Client) mayRepeatKey(s string) bool {
-	run := 0
-	for _, b := range []byte(s) {
-		if (b >= '0' && b <= '9') || (b|0x20 >= 'a' && b|0x20 <= 'f') {
-			run++
-		} else {
-			run = 0
-		}
-		if run > maxHexRun {
-			return true
-		}
-	}
 	lower, token := strings.ToLower(s), strings.ToLower(c.token)
-	for i := 0; i+window <= len(token); i++ {
-		if strings.Contains(lower, token[i:i+window]) {
+	for i := 0; i+keyFragment <= len(token); i++ {
+		if strings.Contains(lower, token[i:i+keyFragment]) {
 			return true
 		}
 	}
-	return token != "" && len(token) < window && strings.Contains(lower, token)
+	return keyPattern.MatchString(s) || (token != "" && strings.Contains(lower, token))
 }

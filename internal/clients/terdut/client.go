@@ -15,6 +15,7 @@
 package terdut
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -27,7 +28,7 @@ import (
 )
 
 const (
-	// defaultTimeout is the timeout of a request, including the wait for its turn. All pages of a
+	// defaultTimeout is the timeout of a request, including the wait for a free slot. All pages of a
 	// list share one timeout.
 	defaultTimeout = 5 * time.Second
 	// maxResponse is the maximum size of the body of a response, in bytes.
@@ -61,7 +62,6 @@ type Client struct {
 	token   string
 	http    *http.Client
 	timeout time.Duration
-	limits  *limits
 }
 
 // New returns a client. It does not connect to the server. Errors do not contain values of the
@@ -74,7 +74,8 @@ func New(c Config) (*Client, error) {
 	if strings.ContainsFunc(string(c.Token), func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, errors.New("token must be printable ASCII without spaces")
 	}
-	base := &url.URL{Scheme: u.Scheme, Host: canonicalHost(u)}
+	defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
+	base := &url.URL{Scheme: u.Scheme, Host: strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(u.Host), ":"), defaultPort)}
 	base = base.JoinPath(strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/api"))
 
 	t := &http.Transport{
@@ -102,14 +103,10 @@ func New(c Config) (*Client, error) {
 			Transport:     t,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
-		timeout: c.Timeout,
-		limits:  shared,
+		timeout: cmp.Or(c.Timeout, defaultTimeout),
 	}
 	if c.WrapTransport != nil {
 		cl.http.Transport = c.WrapTransport(t)
-	}
-	if cl.timeout == 0 {
-		cl.timeout = defaultTimeout
 	}
 	return cl, nil
 }
@@ -131,15 +128,3 @@ func (c Client) Format(s fmt.State, _ rune) { _, _ = fmt.Fprintf(s, "(client of 
 // Close closes idle connections, also those of clients that share them. A closed client can still
 // be used.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
-
-// canonicalHost returns the host of a URL in lower case, without a default port.
-func canonicalHost(u *url.URL) string {
-	host, port := strings.ToLower(u.Hostname()), u.Port()
-	if port == "" || (u.Scheme == "http" && port == "80") || (u.Scheme == "https" && port == "443") {
-		if strings.Contains(host, ":") {
-			return "[" + host + "]"
-		}
-		return host
-	}
-	return net.JoinHostPort(host, port)
-}

@@ -37,33 +37,25 @@ type DeadmanSwitchParameters struct {
 	Severity string `json:"severity"`
 }
 
-func switchesPath(team int64) string { return teamPath(team) + "/deadman/switches" }
+func switchesPath(team int64) string   { return teamPath(team) + "/deadman/switches" }
+func switchPath(team, id int64) string { return fmt.Sprintf("%s/%d", switchesPath(team), id) }
 
 // DeadmanSwitches returns the switches of a team. The error satisfies IsNotFound if the team does
 // not exist.
 func (c *Client) DeadmanSwitches(ctx context.Context, team int64) ([]DeadmanSwitch, error) {
-	return list[DeadmanSwitch](ctx, c, request{operation: fmt.Sprintf("list dead man's switches of team %d", team), method: http.MethodGet, path: switchesPath(team)})
+	return list[DeadmanSwitch](ctx, c, get(switchesPath(team), "list dead man's switches of team %d", team))
 }
 
 // CreateDeadmanSwitch creates a switch, even if another one has the same name.
 func (c *Client) CreateDeadmanSwitch(ctx context.Context, team int64, p DeadmanSwitchParameters) (*DeadmanSwitch, error) {
-	r := request{operation: fmt.Sprintf("create dead man's switch of team %d", team), method: http.MethodPost, path: switchesPath(team), body: p}
-	if !p.Timeout.sendable() {
-		return nil, r.error(ReasonRejected, unsendable)
-	}
+	r := newRequest(http.MethodPost, switchesPath(team), p, "create dead man's switch of team %d", team)
 	resp, err := c.send(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 	s := &DeadmanSwitch{}
 	if r.decode(resp, s) != nil {
-		// The response may contain only the id.
-		s = &DeadmanSwitch{DeadmanSwitchParameters: p}
-		if err := r.decode(resp, &struct {
-			ID *int64 `json:"id"`
-		}{&s.ID}); err != nil {
-			return nil, err
-		}
+		s.DeadmanSwitchParameters = p // The response may contain only the id.
 	}
 	if s.ID <= 0 {
 		return nil, r.unexpected(resp, "the response has no id")
@@ -73,14 +65,11 @@ func (c *Client) CreateDeadmanSwitch(ctx context.Context, team int64, p DeadmanS
 
 // UpdateDeadmanSwitch replaces all settings of a switch. The id remains.
 func (c *Client) UpdateDeadmanSwitch(ctx context.Context, team, id int64, p DeadmanSwitchParameters) error {
-	r := request{operation: fmt.Sprintf("update dead man's switch %d of team %d", id, team), method: http.MethodPut, path: fmt.Sprintf("%s/%d", switchesPath(team), id), body: p}
-	if !p.Timeout.sendable() {
-		return r.error(ReasonRejected, unsendable)
-	}
+	r := newRequest(http.MethodPut, switchPath(team, id), p, "update dead man's switch %d of team %d", id, team)
 	return c.do(ctx, r, nil)
 }
 
 // DeleteDeadmanSwitch deletes a switch.
 func (c *Client) DeleteDeadmanSwitch(ctx context.Context, team, id int64) error {
-	return c.do(ctx, request{operation: fmt.Sprintf("delete dead man's switch %d of team %d", id, team), method: http.MethodDelete, path: fmt.Sprintf("%s/%d", switchesPath(team), id)}, nil)
+	return c.do(ctx, newRequest(http.MethodDelete, switchPath(team, id), nil, "delete dead man's switch %d of team %d", id, team), nil)
 }

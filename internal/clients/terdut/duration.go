@@ -3,7 +3,7 @@ package terdut
 import (
 	"encoding/json"
 	"errors"
-	"math"
+	"fmt"
 	"time"
 )
 
@@ -15,34 +15,17 @@ func (d Duration) MarshalJSON() ([]byte, error) { return json.Marshal(time.Durat
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (d *Duration) UnmarshalJSON(b []byte) error {
-	var v any
-	if err := json.Unmarshal(b, &v); err != nil {
-		return errors.New("not a duration")
+	var text string
+	var seconds *float64
+	if json.Unmarshal(b, &seconds) == nil && seconds != nil {
+		text = fmt.Sprintf("%.9fs", *seconds)
+	} else if err := json.Unmarshal(b, &text); err != nil {
+		return err
 	}
-	switch v := v.(type) {
-	case float64:
-		ns := math.Round(v * float64(time.Second))
-		if math.Abs(ns) >= math.MaxInt64 {
-			return errors.New("not a duration")
-		}
-		*d = Duration(ns)
-		return nil
-	case string:
-		p, err := time.ParseDuration(v)
-		if err != nil {
-			return errors.New("not a duration")
-		}
-		*d = Duration(p)
-		return nil
-	}
-	return errors.New("not a duration")
+	parsed, err := time.ParseDuration(text)
+	*d = Duration(parsed)
+	return err
 }
-
-// sendable reports whether the server can store a duration: it must be positive and in whole
-// seconds (assumed).
-func (d Duration) sendable() bool { return d > 0 && time.Duration(d)%time.Second == 0 }
-
-const unsendable = "a timeout must be a positive number of whole seconds"
 
 // decodeTimeout returns the timeout of an object, which is in the field timeout or timeout_seconds
 // (assumed).

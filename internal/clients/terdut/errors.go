@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"time"
 )
 
 // A Reason classifies the error of a call.
@@ -36,7 +35,7 @@ const (
 	ReasonUnsupported Reason = "Unsupported"
 	// ReasonAmbiguous means that several objects have the requested name.
 	ReasonAmbiguous Reason = "Ambiguous"
-	// ReasonRejected means that the request is invalid. Some invalid requests are not sent.
+	// ReasonRejected means that the request is invalid.
 	ReasonRejected Reason = "Rejected"
 )
 
@@ -47,9 +46,6 @@ type Error struct {
 	Operation string
 	// Status of the response, 0 if there was none.
 	Status int
-	// RetryAfter is the time to wait before the next call, with a jitter. It is 0 if the server did
-	// not specify one.
-	RetryAfter time.Duration
 	// Uncertain is true for a write that may have been carried out.
 	Uncertain bool
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -101,7 +100,7 @@ func (p EscalationPolicy) Sorted() EscalationPolicy {
 // EscalationPolicy returns the policy of a team, which can be empty. The error satisfies IsNotFound
 // if the team does not exist. For an empty policy, some servers return status 404, or no levels.
 func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationPolicy, error) {
-	r := request{operation: fmt.Sprintf("read escalation policy of team %d", team), method: http.MethodGet, path: teamPath(team) + "/escalation"}
+	r := get(teamPath(team)+"/escalation", "read escalation policy of team %d", team)
 	resp, err := c.send(ctx, r)
 	if IsNotFound(err) {
 		_, err = c.DeadmanSwitches(ctx, team)
@@ -125,20 +124,6 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 
 // SetEscalationPolicy replaces the whole policy of a team in one request.
 func (c *Client) SetEscalationPolicy(ctx context.Context, team int64, p EscalationPolicy) error {
-	r := request{operation: fmt.Sprintf("set escalation policy of team %d", team), method: http.MethodPut, path: teamPath(team) + "/escalation"}
 	p.Levels = append([]EscalationLevel{}, p.Levels...) // An empty list is [], not null.
-	for i := range p.Levels {
-		l := &p.Levels[i]
-		if !l.Timeout.sendable() {
-			return r.error(ReasonRejected, fmt.Sprintf("level %d: %s", i+1, unsendable))
-		}
-		l.Targets = append([]EscalationTarget{}, l.Targets...)
-		for _, t := range l.Targets {
-			if (t.Kind == TargetUser) != (t.UserID > 0) {
-				return r.error(ReasonRejected, fmt.Sprintf("level %d: only a user has an id", i+1))
-			}
-		}
-	}
-	r.body = p
-	return c.do(ctx, r, nil)
+	return c.do(ctx, newRequest(http.MethodPut, teamPath(team)+"/escalation", p, "set escalation policy of team %d", team), nil)
 }

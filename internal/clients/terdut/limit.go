@@ -1,8 +1,10 @@
 package terdut
 
 import (
+	"cmp"
 	"context"
-	"math/rand/v2"
+	"errors"
+	"maps"
 	"net/http"
 	"strconv"
 	"sync"
@@ -16,102 +18,65 @@ const (
 	defaultPause = 5 * time.Second
 	// maxPause limits Retry-After.
 	maxPause = 5 * time.Minute
-	// limitTTL is the time after which the limit of an unused server is deleted.
-	limitTTL = time.Hour
 )
 
-// shared has the limits of all servers. All clients of the process use it.
-var shared = &limits{now: time.Now}
+var errPaused = errors.New("the server is rate limiting")
+
+// serverLimits is shared by all clients of the process.
+var serverLimits = &limits{byServer: map[string]*limit{}}
 
 // limits are the limits of servers by scheme, host and port.
 type limits struct {
-	now func() time.Time
-
-	mu sync.Mutex
-	by map[string]*limit
+	mu       sync.Mutex
+	byServer map[string]*limit
 }
 
 // A limit is the limit of one server.
 type limit struct {
 	// slots has an element for each request that is being sent.
 	slots chan struct{}
-
-	// The rest is guarded by limits.mu.
-	waiters int
-	used    time.Time
-	// pausedUntil is the time before which no request is sent, because the server is rate limiting.
+	// requests counts those that have a slot or wait for one.
+	requests    int
 	pausedUntil time.Time
 }
 
-// enter waits for a free slot. The caller calls leave after the request. While the server is rate
-// limiting, enter does not wait, because that would block a worker that other servers need.
-// Instead, it returns the remaining pause, with a jitter.
-func (l *limits) enter(ctx context.Context, server string) (leave func(), pause time.Duration, err error) {
-	l.mu.Lock()
-	m := l.get(server)
-	m.waiters++
-	l.mu.Unlock()
-
-	done := func() {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		m.waiters--
-	}
-	select {
-	case m.slots <- struct{}{}:
-	case <-ctx.Done():
-		done()
-		return nil, 0, ctx.Err()
-	}
-	leave = func() {
-		<-m.slots
-		done()
-	}
-	l.mu.Lock()
-	left := m.pausedUntil.Sub(l.now())
-	l.mu.Unlock()
-	if left > 0 {
-		leave()
-		return nil, jittered(left), nil
-	}
-	return leave, 0, nil
-}
-
-// pause stops requests to a server for a time. It returns that time with a jitter.
-func (l *limits) pause(server string, d time.Duration) time.Duration {
-	d = max(min(d, maxPause), 0)
+// update calls f with the limit of a server under the lock, and then deletes idle limits.
+func (l *limits) update(server string, f func(*limit)) *limit {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	m, until := l.get(server), l.now().Add(d)
-	if until.After(m.pausedUntil) {
-		m.pausedUntil = until
-	}
-	return jittered(d)
-}
-
-// get returns the limit of a server, and deletes those that are not used any more.
-func (l *limits) get(server string) *limit {
-	now := l.now()
-	for s, m := range l.by {
-		if s != server && m.waiters == 0 && now.Sub(m.used) > limitTTL && now.After(m.pausedUntil) {
-			delete(l.by, s)
-		}
-	}
-	m := l.by[server]
-	if m == nil {
-		m = &limit{slots: make(chan struct{}, maxConcurrent)}
-		if l.by == nil {
-			l.by = map[string]*limit{}
-		}
-		l.by[server] = m
-	}
-	m.used = now
+	m := cmp.Or(l.byServer[server], &limit{slots: make(chan struct{}, maxConcurrent)})
+	l.byServer[server] = m
+	f(m)
+	maps.DeleteFunc(l.byServer, func(_ string, m *limit) bool { return m.requests == 0 && time.Until(m.pausedUntil) <= 0 })
 	return m
 }
 
-// jittered adds a random part of a fifth of d, or of 100 ms if that is longer.
-func jittered(d time.Duration) time.Duration {
-	return d + rand.N(max(d/5, 100*time.Millisecond))
+// enter waits for a free slot. The caller calls leave after the request. During a pause, enter
+// returns errPaused, because waiting would block a worker that other servers need.
+func (l *limits) enter(ctx context.Context, server string) (leave func(), err error) {
+	slots := l.update(server, func(m *limit) { m.requests++ }).slots
+	select {
+	case slots <- struct{}{}:
+	case <-ctx.Done():
+		l.update(server, func(m *limit) { m.requests-- })
+		return nil, ctx.Err()
+	}
+	leave = func() {
+		<-slots
+		l.update(server, func(m *limit) { m.requests-- })
+	}
+	var paused bool
+	l.update(server, func(m *limit) { paused = time.Until(m.pausedUntil) > 0 })
+	if paused {
+		leave()
+		return nil, errPaused
+	}
+	return leave, nil
+}
+
+// pause stops requests to a server for a time. It never shortens a pause.
+func (l *limits) pause(server string, d time.Duration) {
+	l.update(server, func(m *limit) { m.pausedUntil = time.Now().Add(max(d, time.Until(m.pausedUntil))) })
 }
 
 // retryAfter parses the header Retry-After: seconds or a date, RFC 9110 section 10.2.3.

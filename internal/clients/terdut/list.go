@@ -5,8 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -80,7 +80,7 @@ func (c *Client) nextPage(r request, resp *response) (url.Values, error) {
 	for _, h := range resp.header.Values("Link") {
 		for link := range strings.SplitSeq(h, ",") {
 			target, params, _ := strings.Cut(strings.TrimSpace(link), ">")
-			if !isNext(params) {
+			if !relNext.MatchString(params) {
 				continue
 			}
 			here := c.base.JoinPath(r.path)
@@ -94,20 +94,13 @@ func (c *Client) nextPage(r request, resp *response) (url.Values, error) {
 	return nil, nil
 }
 
-func isNext(params string) bool {
-	for p := range strings.SplitSeq(params, ";") {
-		name, value, _ := strings.Cut(strings.TrimSpace(p), "=")
-		if strings.EqualFold(name, "rel") && strings.EqualFold(strings.Trim(value, `"`), "next") {
-			return true
-		}
-	}
-	return false
-}
+// relNext matches the parameters of a link to the next page.
+var relNext = regexp.MustCompile(`(?i);\s*rel="?next"?\s*(;|$)`)
 
 // named returns the item with a name, or nil. It compares the names again, because some servers
 // return all names with this prefix.
 func named[T item](ctx context.Context, c *Client, r request, name string, nameOf func(T) string) (*T, error) {
-	r.method, r.query = http.MethodGet, url.Values{"name": {name}}
+	r.query = url.Values{"name": {name}}
 	all, err := list[T](ctx, c, r)
 	if err != nil && !IsNotFound(err) {
 		return nil, err

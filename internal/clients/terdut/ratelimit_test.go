@@ -2,7 +2,6 @@ package terdut_test
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"sync"
@@ -21,12 +20,11 @@ func TestRateLimited(t *testing.T) {
 		status int
 		header map[string]string
 		want   terdut.Reason
-		least  time.Duration
 	}{
-		"Seconds":     {"429 with seconds", 429, map[string]string{"Retry-After": "30"}, terdut.ReasonRateLimited, 25 * time.Second},
-		"Date":        {"429 with a date", 429, map[string]string{"Retry-After": time.Now().Add(40 * time.Second).UTC().Format(http.TimeFormat)}, terdut.ReasonRateLimited, 10 * time.Second},
-		"Nothing":     {"429 without more", 429, nil, terdut.ReasonRateLimited, time.Second},
-		"Unavailable": {"503 with seconds", 503, map[string]string{"Retry-After": "30"}, terdut.ReasonUnavailable, 25 * time.Second},
+		"Seconds":     {"429 with seconds", 429, map[string]string{"Retry-After": "30"}, terdut.ReasonRateLimited},
+		"Date":        {"429 with a date", 429, map[string]string{"Retry-After": time.Now().Add(40 * time.Second).UTC().Format(http.TimeFormat)}, terdut.ReasonRateLimited},
+		"Nothing":     {"429 without more", 429, nil, terdut.ReasonRateLimited},
+		"Unavailable": {"503 with seconds", 503, map[string]string{"Retry-After": "30"}, terdut.ReasonUnavailable},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -34,9 +32,6 @@ func TestRateLimited(t *testing.T) {
 			w.server.Inject(terdutserver.Fault{Status: tc.status, Header: tc.header})
 			_, err := w.instance.Team(w.ctx, w.id)
 			wants(t, tc.reason, err, tc.want)
-			if d := retryAfter(err); d < tc.least || d > 50*time.Second {
-				t.Errorf("retry after %v", d)
-			}
 			text := ""
 			var wg sync.WaitGroup
 			var mu sync.Mutex
@@ -53,8 +48,8 @@ func TestRateLimited(t *testing.T) {
 					if err != nil {
 						text = err.Error()
 					}
-					if d := retryAfter(err); d <= 0 || terdut.IsUncertain(err) {
-						t.Errorf("retry after %v, uncertain %v", d, terdut.IsUncertain(err))
+					if terdut.IsUncertain(err) {
+						t.Error("a request that was not sent is uncertain")
 					}
 				})
 			}
@@ -75,8 +70,7 @@ func TestPauseEnds(t *testing.T) {
 	_, err := w.instance.Team(w.ctx, w.id)
 	wants(t, "the first call", err, terdut.ReasonRateLimited)
 	for err != nil && w.ctx.Err() == nil {
-		wait := time.NewTimer(retryAfter(err))
-		<-wait.C
+		<-time.After(50 * time.Millisecond)
 		_, err = w.instance.Team(w.ctx, w.id)
 	}
 	if err != nil || w.server.Count("GET", "/api/teams/{team}", "") != 2 {
@@ -123,13 +117,4 @@ func TestConcurrentRequestLimit(t *testing.T) {
 	wg.Wait()
 	_, err = next.Team(ctx, 1)
 	check(t, err)
-}
-
-// retryAfter returns how long an error says to wait.
-func retryAfter(err error) time.Duration {
-	e := (*terdut.Error)(nil)
-	if !errors.As(err, &e) {
-		return 0
-	}
-	return e.RetryAfter
 }

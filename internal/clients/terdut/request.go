@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"mime"
 	"net/http"
@@ -32,6 +33,15 @@ type request struct {
 	confidential bool
 }
 
+// newRequest returns a request whose operation is a format with arguments.
+func newRequest(method, path string, body any, operation string, args ...any) request {
+	return request{method: method, path: path, body: body, operation: fmt.Sprintf(operation, args...)}
+}
+
+func get(path, operation string, args ...any) request {
+	return newRequest(http.MethodGet, path, nil, operation, args...)
+}
+
 func (r request) isWrite() bool { return r.method != http.MethodGet }
 
 // A response of the server.
@@ -41,6 +51,15 @@ type response struct {
 	body   []byte
 	// tls is nil for clear text.
 	tls *tls.ConnectionState
+}
+
+// succeeded reports whether a response is a success of the API.
+func (r *response) succeeded() bool { return r.status >= 200 && r.status <= 299 && !isPage(r.header) }
+
+// A result is the decoded body of a response.
+type result interface {
+	// complete reports whether it has the fields that the client needs.
+	complete() bool
 }
 
 // do sends a request and decodes the response into out, unless out is nil.
@@ -58,7 +77,7 @@ func (c *Client) send(ctx context.Context, r request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if resp.status >= 200 && resp.status <= 299 && !isPage(resp.header) {
+	if resp.succeeded() {
 		return resp, nil
 	}
 	e := c.classify(r, resp)
@@ -93,7 +112,7 @@ func (c *Client) authenticated(ctx context.Context) *Error {
 	if err != nil {
 		return err
 	}
-	if resp.status < 200 || resp.status > 299 || isPage(resp.header) {
+	if !resp.succeeded() {
 		e := c.classify(r, resp)
 		if e.Reason == ReasonNotFound {
 			e.Reason = ReasonNotAPI
@@ -119,14 +138,12 @@ func (c *Client) exchange(ctx context.Context, r request) (*response, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 
-	leave, pause, err := c.limits.enter(ctx, c.server())
+	leave, err := serverLimits.enter(ctx, c.server())
 	switch {
+	case errors.Is(err, errPaused):
+		return nil, r.error(ReasonRateLimited, errPaused.Error())
 	case err != nil:
 		return nil, r.unreachable(err)
-	case pause > 0:
-		e := r.error(ReasonRateLimited, "the server is rate limiting")
-		e.RetryAfter = pause
-		return nil, e
 	}
 	defer leave()
 
@@ -177,24 +194,21 @@ func (c *Client) server() string { return c.base.Scheme + "://" + c.base.Host }
 // decode decodes a response. It does not return the error of the decoder, which can quote the
 // response.
 func (r request) decode(resp *response, out any) error {
-	switch {
-	case out == nil && (len(resp.body) == 0 || json.Valid(resp.body)):
+	if out == nil && (len(resp.body) == 0 || json.Valid(resp.body)) {
 		return nil
-	case out == nil:
+	}
+	if json.Unmarshal(resp.body, out) != nil {
 		return r.unexpected(resp, "the response is not from the API")
 	}
-	if err := json.Unmarshal(resp.body, out); err != nil {
-		return r.unexpected(resp, "the response is not from the API")
+	if v, ok := out.(result); ok && !v.complete() {
+		return r.unexpected(resp, "a required field is missing in the response")
 	}
 	return nil
 }
 
 // unexpected returns the error for a response that is not from the API.
 func (r request) unexpected(resp *response, detail string) *Error {
-	e := r.error(ReasonNotAPI, detail)
-	e.Status = resp.status
-	e.Uncertain = r.isWrite()
-	return e
+	return &Error{Reason: ReasonNotAPI, Operation: r.operation, Status: resp.status, Uncertain: r.isWrite(), detail: detail}
 }
 
 // isPage reports whether a response is an HTML page. The API never sends one, but proxies do.

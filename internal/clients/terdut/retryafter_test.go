@@ -1,9 +1,10 @@
 package terdut
 
 import (
-	"context"
+	"errors"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -23,59 +24,28 @@ func TestRetryAfter(t *testing.T) {
 	}
 }
 
-// TestPauseIsPerServer verifies that a pause applies to all users of one server, ends, is not shortened
-// and has a jitter. Limits of unused servers are deleted.
+// TestPauseIsPerServer verifies that a pause applies to one server, is not shortened and ends, and that
+// only the limits of idle servers are deleted.
 func TestPauseIsPerServer(t *testing.T) {
-	now := time.Now()
-	l := &limits{now: func() time.Time { return now }}
-	pause := func(server string) time.Duration {
-		t.Helper()
-		leave, d, err := l.enter(context.Background(), server)
+	synctest.Test(t, func(t *testing.T) {
+		l := &limits{byServer: map[string]*limit{}}
+		l.pause("a", time.Minute)
+		l.pause("a", time.Second)
+		time.Sleep(59 * time.Second)
+		if _, err := l.enter(t.Context(), "a"); !errors.Is(err, errPaused) {
+			t.Errorf("during the pause: %v", err)
+		}
+		if _, err := l.enter(t.Context(), "b"); err != nil {
+			t.Errorf("another server: %v", err)
+		}
+		time.Sleep(time.Second)
+		leave, err := l.enter(t.Context(), "a")
 		if err != nil {
-			t.Fatal(err)
+			t.Fatalf("after the pause: %v", err)
 		}
-		if d == 0 {
-			leave()
+		leave()
+		if len(l.byServer) != 1 || l.byServer["b"] == nil {
+			t.Errorf("want only the limit of b, which is in use, got %v", l.byServer)
 		}
-		return d
-	}
-	l.pause("a", time.Minute)
-	l.pause("a", time.Second)
-	spread := map[time.Duration]bool{}
-	for range 100 {
-		d := pause("a")
-		if d < time.Minute || d > 72*time.Second {
-			t.Fatalf("want a minute and up to a fifth, got %v", d)
-		}
-		spread[d] = true
-	}
-	if len(spread) < 50 {
-		t.Errorf("100 callers come back at %d different times", len(spread))
-	}
-	if d := pause("b"); d != 0 {
-		t.Errorf("another server pauses for %v", d)
-	}
-	now = now.Add(time.Minute)
-	if d := pause("a"); d != 0 {
-		t.Errorf("the pause lasts another %v", d)
-	}
-	if d := l.pause("a", 24*time.Hour); d > maxPause*6/5 {
-		t.Errorf("a pause of %v", d)
-	}
-
-	leave, _, err := l.enter(context.Background(), "b")
-	if err != nil {
-		t.Fatal(err)
-	}
-	now = now.Add(2 * limitTTL)
-	pause("c")
-	if len(l.by) != 2 {
-		t.Errorf("want the limits of b, which is in use, and c, got %d", len(l.by))
-	}
-	leave()
-	now = now.Add(2 * limitTTL)
-	pause("c")
-	if len(l.by) != 1 {
-		t.Errorf("want the limit of c, got %d", len(l.by))
-	}
+	})
 }

@@ -2,7 +2,6 @@ package terdut_test
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -227,23 +226,6 @@ func TestZeroValues(t *testing.T) {
 	want := []terdut.DeadmanSwitch{{ID: sw.ID, DeadmanSwitchParameters: terdut.DeadmanSwitchParameters{Name: "a=b", Matcher: "a=b", Timeout: minute}}}
 	if diff := cmp.Diff(want, must(w.team.DeadmanSwitches(w.ctx, w.id))(t)); diff != "" {
 		t.Errorf("name and severity are cleared: -want, +got:\n%s", diff)
-	}
-
-	w.server.ResetRequests()
-	for _, d := range []time.Duration{0, -time.Minute, time.Millisecond, time.Minute + 1, math.MinInt64} {
-		p := terdut.DeadmanSwitchParameters{Matcher: "a=b", Timeout: terdut.Duration(d)}
-		_, err := w.team.CreateDeadmanSwitch(w.ctx, w.id, p)
-		wants(t, fmt.Sprintf("create with %v", d), err, terdut.ReasonRejected)
-		wants(t, fmt.Sprintf("update with %v", d), w.team.UpdateDeadmanSwitch(w.ctx, w.id, sw.ID, p), terdut.ReasonRejected)
-		policy := terdut.EscalationPolicy{Levels: []terdut.EscalationLevel{{Timeout: terdut.Duration(d)}}}
-		wants(t, fmt.Sprintf("level with %v", d), w.team.SetEscalationPolicy(w.ctx, w.id, policy), terdut.ReasonRejected)
-	}
-	for _, target := range []terdut.EscalationTarget{{Kind: terdut.TargetUser}, {Kind: terdut.TargetOnCall, UserID: 1}} {
-		policy := terdut.EscalationPolicy{Levels: []terdut.EscalationLevel{{Timeout: minute, Targets: []terdut.EscalationTarget{target}}}}
-		wants(t, fmt.Sprint(target), w.team.SetEscalationPolicy(w.ctx, w.id, policy), terdut.ReasonRejected)
-	}
-	if n := len(w.server.Requests()); n != 0 {
-		t.Errorf("%d requests were sent", n)
 	}
 }
 

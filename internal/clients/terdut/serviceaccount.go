@@ -57,41 +57,41 @@ func (c *Client) CreateServiceAccount(ctx context.Context, name string, scope Sc
 	if scope == ScopeTeam {
 		body["team_id"] = team
 	}
-	r := request{operation: fmt.Sprintf("create service account %q", name), method: http.MethodPost, path: "/api/service-accounts", body: body, confidential: true}
-	resp, err := c.send(ctx, r)
-	if err != nil {
+	r := newRequest(http.MethodPost, "/api/service-accounts", body, "create service account %q", name)
+	r.confidential = true
+	var a accountResponse
+	if err := c.do(ctx, r, &a); err != nil {
 		return nil, err
 	}
-	var n struct {
-		ServiceAccount
-
-		Nested *ServiceAccount `json:"service_account"`
-		issuedKey
+	n := &NewServiceAccount{ServiceAccount: cmp.Or(a.Nested, a.ServiceAccount), Key: a.key(0)}
+	if n.Key.complete() {
+		return n, nil
 	}
-	if err := r.decode(resp, &n); err != nil {
-		return nil, err
+	// Some servers return the account without a key, or a key without its id.
+	key, err := c.CreateServiceAccountKey(ctx, n.ID)
+	if e, ok := errors.AsType[*Error](err); ok {
+		e.Uncertain = true // The account exists.
+		return nil, e
 	}
-	if n.Nested != nil {
-		n.ServiceAccount = *n.Nested
-	}
-	if n.ID <= 0 {
-		return nil, r.unexpected(resp, "the response has no id")
-	}
-	k := n.key(0)
-	other := !k.complete() && k.Key != ""
-	if !k.complete() {
-		// Some servers return the account without a key, or a key without its id.
-		created, err := c.CreateServiceAccountKey(ctx, n.ID)
-		if e := (*Error)(nil); errors.As(err, &e) {
-			e.Uncertain = true // The account exists.
-		}
-		if err != nil {
-			return nil, err
-		}
-		k = *created
-	}
-	return &NewServiceAccount{ServiceAccount: n.ServiceAccount, Key: k, OtherKey: other}, nil
+	n.Key, n.OtherKey = *key, n.Key.Key != ""
+	return n, nil
 }
+
+// An accountResponse has a new account at the top level or in a field (assumed).
+type accountResponse struct {
+	ServiceAccount
+	issuedKey
+	Nested ServiceAccount `json:"service_account"`
+}
+
+func (a accountResponse) complete() bool { return cmp.Or(a.Nested, a.ServiceAccount).ID > 0 }
+
+type keyResponse struct {
+	issuedKey
+	ID int64 `json:"id"`
+}
+
+func (k keyResponse) complete() bool { return k.key(k.ID).complete() }
 
 // An issuedKey is a new key in a response (assumed): an object, or a string with the id in another
 // field.
@@ -118,49 +118,34 @@ func (i issuedKey) key(id int64) APIKey {
 // FindServiceAccount returns the account with a name, or nil. The error satisfies IsAmbiguous if
 // there are several.
 func (c *Client) FindServiceAccount(ctx context.Context, name string) (*ServiceAccount, error) {
-	r := request{operation: fmt.Sprintf("find service account %q", name), path: "/api/service-accounts"}
+	r := get("/api/service-accounts", "find service account %q", name)
 	return named(ctx, c, r, name, func(a ServiceAccount) string { return a.Name })
 }
 
 // DeleteServiceAccount deletes an account with all its keys.
 func (c *Client) DeleteServiceAccount(ctx context.Context, id int64) error {
-	return c.do(ctx, request{operation: fmt.Sprintf("delete service account %d", id), method: http.MethodDelete, path: accountPath(id)}, nil)
+	return c.do(ctx, newRequest(http.MethodDelete, accountPath(id), nil, "delete service account %d", id), nil)
 }
 
 // CreateServiceAccountKey creates another key for an account. The other keys remain valid.
 func (c *Client) CreateServiceAccountKey(ctx context.Context, account int64) (*APIKey, error) {
-	r := request{
-		operation: fmt.Sprintf("create key of service account %d", account), method: http.MethodPost, path: accountPath(account) + "/keys", confidential: true,
-		body: map[string]string{"name": userAgent},
-	}
-	resp, err := c.send(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	var n struct {
-		ID int64 `json:"id"`
-		issuedKey
-	}
-	if err := r.decode(resp, &n); err != nil {
-		return nil, err
-	}
-	k := n.key(n.ID)
-	if !k.complete() {
-		return nil, r.unexpected(resp, "the response has no id or no key")
-	}
-	return &k, nil
+	r := newRequest(http.MethodPost, accountPath(account)+"/keys", map[string]string{"name": userAgent}, "create key of service account %d", account)
+	r.confidential = true
+	var k keyResponse
+	err := c.do(ctx, r, &k)
+	return new(k.key(k.ID)), err
 }
 
 // ServiceAccountKeys returns the keys of an account (assumed). The error satisfies IsUnsupported if
 // the server cannot list keys.
 func (c *Client) ServiceAccountKeys(ctx context.Context, account int64) ([]KeyInfo, error) {
-	return list[KeyInfo](ctx, c, request{operation: fmt.Sprintf("list keys of service account %d", account), method: http.MethodGet, path: accountPath(account) + "/keys", optional: true})
+	r := get(accountPath(account)+"/keys", "list keys of service account %d", account)
+	r.optional = true
+	return list[KeyInfo](ctx, c, r)
 }
 
 // DeleteServiceAccountKey revokes a key.
 func (c *Client) DeleteServiceAccountKey(ctx context.Context, account, key int64) error {
-	return c.do(ctx, request{
-		operation: fmt.Sprintf("delete key %d of service account %d", key, account), method: http.MethodDelete,
-		path: fmt.Sprintf("%s/keys/%d", accountPath(account), key),
-	}, nil)
+	path := fmt.Sprintf("%s/keys/%d", accountPath(account), key)
+	return c.do(ctx, newRequest(http.MethodDelete, path, nil, "delete key %d of service account %d", key, account), nil)
 }

@@ -31,31 +31,38 @@ func (t *Team) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-func (t Team) id() int64 { return t.ID }
+func (t Team) id() int64      { return t.ID }
+func (t Team) complete() bool { return t.ID > 0 }
 
 func teamPath(id int64) string { return fmt.Sprintf("/api/teams/%d", id) }
 
 // CreateTeam creates a team. It needs an administrator's or an instance-scoped key. The error
 // satisfies IsConflict if the name is taken.
 func (c *Client) CreateTeam(ctx context.Context, name string) (*Team, error) {
-	r := request{operation: fmt.Sprintf("create team %q", name), method: http.MethodPost, path: "/api/teams", body: map[string]string{"name": name}}
-	return c.sendTeam(ctx, r, 0)
+	r := newRequest(http.MethodPost, "/api/teams", map[string]string{"name": name}, "create team %q", name)
+	t := &Team{}
+	return t, c.do(ctx, r, t)
 }
 
 // FindTeam returns the team with a name, or nil. The error satisfies IsAmbiguous if there are
 // several.
 func (c *Client) FindTeam(ctx context.Context, name string) (*Team, error) {
-	r := request{operation: fmt.Sprintf("find team %q", name), path: "/api/teams"}
+	r := get("/api/teams", "find team %q", name)
 	return named(ctx, c, r, name, func(t Team) string { return t.Name })
 }
 
 // Team returns a team. The error satisfies IsNotFound if the team does not exist. If the server
 // cannot return a single team, Team lists all teams.
 func (c *Client) Team(ctx context.Context, id int64) (*Team, error) {
-	r := request{operation: fmt.Sprintf("read team %d", id), method: http.MethodGet, path: teamPath(id), optional: true}
-	t, err := c.sendTeam(ctx, r, id)
-	if !IsUnsupported(err) {
-		return t, err
+	r, t := get(teamPath(id), "read team %d", id), &Team{}
+	r.optional = true
+	switch err := c.do(ctx, r, t); {
+	case err == nil && t.ID == id:
+		return t, nil
+	case err == nil:
+		return nil, r.error(ReasonNotAPI, "the response has another id")
+	case !IsUnsupported(err):
+		return nil, err
 	}
 	r.path, r.optional = "/api/teams", false
 	all, err := list[Team](ctx, c, r)
@@ -72,7 +79,7 @@ func (c *Client) Team(ctx context.Context, id int64) (*Team, error) {
 
 // RenameTeam changes the name of a team. The error satisfies IsConflict if the name is taken.
 func (c *Client) RenameTeam(ctx context.Context, id int64, name string) error {
-	return c.do(ctx, request{operation: fmt.Sprintf("rename team %d", id), method: http.MethodPut, path: teamPath(id), body: map[string]string{"name": name}}, nil)
+	return c.do(ctx, newRequest(http.MethodPut, teamPath(id), map[string]string{"name": name}, "rename team %d", id), nil)
 }
 
 // SetTeamGroups sets the OIDC groups of a team. It does not change a group that is nil, and removes
@@ -84,28 +91,11 @@ func (c *Client) SetTeamGroups(ctx context.Context, id int64, member, owner *str
 			body[field] = *group
 		}
 	}
-	return c.do(ctx, request{operation: fmt.Sprintf("set OIDC groups of team %d", id), method: http.MethodPut, path: teamPath(id) + "/oidc-groups", body: body}, nil)
+	return c.do(ctx, newRequest(http.MethodPut, teamPath(id)+"/oidc-groups", body, "set OIDC groups of team %d", id), nil)
 }
 
 // DeleteTeam deletes a team with everything in it. The error satisfies IsConflict if the server
 // refuses, because other objects refer to the team.
 func (c *Client) DeleteTeam(ctx context.Context, id int64) error {
-	return c.do(ctx, request{operation: fmt.Sprintf("delete team %d", id), method: http.MethodDelete, path: teamPath(id)}, nil)
-}
-
-// sendTeam sends a request and returns the team in the response. If id is not 0, the team must have
-// this id.
-func (c *Client) sendTeam(ctx context.Context, r request, id int64) (*Team, error) {
-	resp, err := c.send(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	t := &Team{}
-	if err := r.decode(resp, t); err != nil {
-		return nil, err
-	}
-	if t.ID <= 0 || (id != 0 && t.ID != id) {
-		return nil, r.unexpected(resp, "the response has another id")
-	}
-	return t, nil
+	return c.do(ctx, newRequest(http.MethodDelete, teamPath(id), nil, "delete team %d", id), nil)
 }

@@ -3,6 +3,7 @@ package terdut_test
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,16 +57,11 @@ func TestVariants(t *testing.T) {
 				t.Errorf("created %v, -want, +got:\n%s", created, diff)
 			}
 
-			f := must(w.instance.Features(w.ctx, w.account.ID))(t)
-			var unsupported []string
-			if v.NoKeyList {
-				unsupported = append(unsupported, "list keys")
-			}
-			if v.NoTeamByID {
-				unsupported = append(unsupported, "read team by id")
-			}
-			if diff := cmp.Diff(terdut.Features{Version: v.Version, Unsupported: unsupported}, f); diff != "" {
-				t.Errorf("-want, +got:\n%s", diff)
+			description := must(w.instance.Describe(w.ctx, w.account.ID))(t)
+			for text, want := range map[string]bool{"version " + v.Version: v.Version != "", "list keys": v.NoKeyList, "read team by id": v.NoTeamByID} {
+				if strings.Contains(description, text) != want {
+					t.Errorf("%q contains %q: want %t", description, text, want)
+				}
 			}
 
 			check(t, w.instance.DeleteTeam(w.ctx, w.id))

@@ -92,8 +92,8 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 // ready reports that the key works, and what the provider knows about the server.
 func (e *external) ready(ctx context.Context, mg *v1alpha1.Bootstrap) {
 	message := mg.GetCondition(v1alpha1.TypeBootstrapped).Message
-	if f, err := e.server.WithToken(e.cred.Token).Features(ctx, e.cred.ServiceAccountID); err == nil {
-		message = f.String()
+	if description, err := e.server.WithToken(e.cred.Token).Describe(ctx, e.cred.ServiceAccountID); err == nil {
+		message = description
 	}
 	e.Available(mg, v1alpha1.ReasonBootstrapped, message)
 }
