@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -186,7 +187,7 @@ func TestChildrenAndTeam(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, k := range keys.Items {
-		if string(k.Data["endpoint"]) == s.URL() {
+		if strings.Contains(string(k.Data["state"]), strconv.Quote(s.URL())) {
 			t.Errorf("the key in Secret %s was not deleted", k.Name)
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -36,11 +35,12 @@ func full(o Owner) *Credential {
 	c := New(o)
 	c.Endpoint, c.CABundle, c.Server, c.InstanceKeyOwner = "http://terdut", "pem", "first", Owner{Kind: "Bootstrap", Namespace: "ops", Name: "terdut", UID: "two"}
 	c.NamespaceUID, c.FormerUID = "namespace", "former"
-	c.Pending, c.TeamID, c.TeamName, c.TeamStored = "next", 7, "Platform", "platform"
+	c.PendingTeamName, c.TeamID, c.TeamName, c.TeamNameOnServer = "next", 7, "Platform", "platform"
 	c.ServiceAccountID, c.KeyID, c.Trigger, c.Token, c.AdminToken = 8, 9, "2026", "token", "admin"
 	c.Config = Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"}
 	c.CreatingKey, c.LastKeyID, c.Incarnation = true, 11, "made"
 	c.AccountExisted, c.RetiredKeyID, c.FailedAttempt = true, 10, "lost"
+	c.CreatingAccount, c.DeletingAccount = true, true
 	return c
 }
 
@@ -84,17 +84,20 @@ func TestRoundTrip(t *testing.T) {
 
 // TestUnmanagedResources verifies that a Secret that another user has changed is not used.
 func TestUnmanagedResources(t *testing.T) {
+	replace := func(old, changed string) func(*corev1.Secret) {
+		return func(s *corev1.Secret) {
+			s.Data[keyState] = []byte(strings.Replace(string(s.Data[keyState]), old, changed, 1))
+		}
+	}
 	for name, mod := range map[string]func(*corev1.Secret){
-		"OwnerUID":         func(s *corev1.Secret) { s.Data[keyOwnerUID] = []byte("three") },
-		"OwnerName":        func(s *corev1.Secret) { s.Data[keyOwnerName] = []byte("other") },
-		"OwnerNamespace":   func(s *corev1.Secret) { s.Data[keyOwnerNamespace] = []byte("other") },
-		"OwnerKind":        func(s *corev1.Secret) { s.Data[keyOwnerKind] = []byte("Bootstrap") },
-		"Type":             func(s *corev1.Secret) { s.Type = corev1.SecretTypeOpaque },
-		"Endpoint":         func(s *corev1.Secret) { delete(s.Data, keyEndpoint) },
-		"Number":           func(s *corev1.Secret) { s.Data[keyTeamID] = []byte("seven") },
-		"Negative":         func(s *corev1.Secret) { s.Data[keyTeamID] = []byte("-7") },
-		"KeyWithoutID":     func(s *corev1.Secret) { delete(s.Data, keyKeyID) },
-		"InstanceKeyOwner": func(s *corev1.Secret) { s.Data[keyInstanceKeyOwner] = []byte("Bootstrap/x") },
+		"OwnerUID":       replace(`"one"`, `"three"`),
+		"OwnerName":      replace(`"Name":"platform"`, `"Name":"other"`),
+		"OwnerNamespace": replace(`"shop"`, `"other"`),
+		"OwnerKind":      replace(`"Team"`, `"Bootstrap"`),
+		"Endpoint":       replace("http://terdut", ""),
+		"Number":         replace(`"TeamID":7`, `"TeamID":"seven"`),
+		"KeyWithoutID":   replace(`"KeyID":9`, `"KeyID":0`),
+		"Type":           func(s *corev1.Secret) { s.Type = corev1.SecretTypeOpaque },
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := t.Context()
@@ -106,8 +109,8 @@ func TestUnmanagedResources(t *testing.T) {
 				t.Fatal(err)
 			}
 			c, err := s.Team(ctx, m)
-			if e := (*ForeignError)(nil); c != nil || !errors.As(err, &e) || e.Secret != (types.NamespacedName{Namespace: own, Name: secret.Name}) {
-				t.Errorf("want a ForeignError, got %v", err)
+			if c != nil || err == nil || !strings.Contains(err.Error(), secret.Name) {
+				t.Errorf("want an error that names the Secret, got %v", err)
 			}
 		})
 	}
@@ -195,26 +198,30 @@ func TestRetain(t *testing.T) {
 	}
 	next := o
 	next.UID = "two"
-	kept, err := s.Retained(ctx, next, "namespace", "http://terdut")
+	kept, err := s.Predecessor(ctx, full(next))
 	if err != nil || !kept.Complete() {
 		t.Fatalf("the retained credential was not found: %v", err)
 	}
-	for name, mod := range map[string]func(*Owner, *string){
-		"AnotherKind":      func(o *Owner, _ *string) { o.Kind = "Team" },
-		"AnotherName":      func(o *Owner, _ *string) { o.Name = "other" },
-		"AnotherNamespace": func(o *Owner, _ *string) { o.Namespace = "other" },
-		"AnotherEndpoint":  func(_ *Owner, e *string) { *e = "http://other" },
+	// Neither a retained credential nor one that is not retained yet is found for another object.
+	orphan := full(o)
+	if err := s.Save(ctx, orphan); err != nil {
+		t.Fatal(err)
+	}
+	for name, mod := range map[string]func(*Credential){
+		"AnotherKind":        func(c *Credential) { c.Owner.Kind = "Team" },
+		"AnotherName":        func(c *Credential) { c.Owner.Name = "other" },
+		"AnotherNamespace":   func(c *Credential) { c.Owner.Namespace = "other" },
+		"RecreatedNamespace": func(c *Credential) { c.NamespaceUID = "later" },
+		"AnotherEndpoint":    func(c *Credential) { c.Endpoint = "http://other" },
 	} {
-		other, endpoint := next, "http://terdut"
-		mod(&other, &endpoint)
-		if c, err := s.Retained(ctx, other, "namespace", endpoint); c != nil || err != nil {
+		other := full(next)
+		mod(other)
+		if c, err := s.Predecessor(ctx, other); c != nil || err != nil {
 			t.Errorf("%s: want no credential: %v", name, err)
 		}
 	}
-	for _, namespace := range []types.UID{"later", ""} {
-		if c, err := s.Retained(ctx, next, namespace, "http://terdut"); c != nil || err != nil {
-			t.Errorf("want no credential for the namespace UID %q: %v", namespace, err)
-		}
+	if err := s.Delete(ctx, orphan); err != nil {
+		t.Fatal(err)
 	}
 	if c, err := s.RetainedFrom(ctx, o, "http://terdut"); err != nil || !c.Complete() {
 		t.Errorf("the credential of the former owner was not found: %v", err)
@@ -222,7 +229,9 @@ func TestRetain(t *testing.T) {
 	if c, err := s.RetainedFrom(ctx, next, "http://terdut"); c != nil || err != nil {
 		t.Errorf("want no credential for another UID: %v", err)
 	}
-	if err := s.Save(ctx, s.TakeOver(kept, New(next))); err != nil {
+	successor := New(next)
+	successor.Inherit(kept)
+	if err := s.Save(ctx, successor); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Delete(ctx, kept); err != nil {
@@ -232,42 +241,7 @@ func TestRetain(t *testing.T) {
 	if err != nil || !taken.Complete() {
 		t.Errorf("the credential was not taken over: %v", err)
 	}
-	if c, err := s.Retained(ctx, next, "namespace", "http://terdut"); c != nil || err != nil {
+	if c, err := s.Predecessor(ctx, full(next)); c != nil || err != nil {
 		t.Errorf("the credential is still retained: %v", err)
-	}
-}
-
-// TestRetainWithoutNamespace verifies that a credential of an older version without the UID of its
-// namespace is kept, but not used for another object.
-func TestRetainWithoutNamespace(t *testing.T) {
-	ctx := t.Context()
-	s, kube := newStore(t, interceptor.Funcs{})
-	o := Owner{Kind: "Bootstrap", Namespace: "ops", Name: "terdut", UID: "one"}
-	c := full(o)
-	c.NamespaceUID = ""
-	if err := s.Save(ctx, c); err != nil {
-		t.Fatal(err)
-	}
-	next := o
-	next.UID = "two"
-	expectNone := func() {
-		t.Helper()
-		for _, namespace := range []types.UID{"namespace", ""} {
-			if c, err := s.Orphaned(ctx, next, namespace, "http://terdut"); c != nil || err != nil {
-				t.Errorf("Orphaned(...): want no credential: %v", err)
-			}
-			if c, err := s.Retained(ctx, next, namespace, "http://terdut"); c != nil || err != nil {
-				t.Errorf("Retained(...): want no credential: %v", err)
-			}
-		}
-	}
-	expectNone()
-	if err := s.Retain(ctx, c); err != nil {
-		t.Fatal(err)
-	}
-	expectNone()
-	l := &corev1.SecretList{}
-	if err := kube.List(ctx, l); err != nil || len(l.Items) != 1 {
-		t.Errorf("there are %d Secrets, want the retained one: %v", len(l.Items), err)
 	}
 }

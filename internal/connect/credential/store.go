@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,9 +35,6 @@ func NewStore(kube client.Client, namespace string) *Store {
 	return &Store{kube: kube, namespace: namespace}
 }
 
-// Namespace returns the namespace of the Secrets.
-func (s *Store) Namespace() string { return s.namespace }
-
 // Team returns the credential of a Team, or nil if it does not exist. TeamID can be set before the
 // credential is Complete. The children of a Team only need this credential, so they also work while
 // the Team is not Ready.
@@ -49,13 +47,13 @@ func (s *Store) Bootstrap(ctx context.Context, b *v1alpha1.Bootstrap) (*Credenti
 	return s.Get(ctx, OwnerOf(v1alpha1.BootstrapKind, b))
 }
 
-// Get returns the credential of an owner, or nil if it does not exist. It returns a *ForeignError
+// Get returns the credential of an owner, or nil if it does not exist. It returns an error
 // if another user has changed the Secret.
 func (s *Store) Get(ctx context.Context, o Owner) (*Credential, error) {
-	return s.read(ctx, o.secretName(), o)
+	return s.read(ctx, New(o).SecretName())
 }
 
-func (s *Store) read(ctx context.Context, name string, o Owner) (*Credential, error) {
+func (s *Store) read(ctx context.Context, name string) (*Credential, error) {
 	secret := &corev1.Secret{}
 	n := types.NamespacedName{Namespace: s.namespace, Name: name}
 	if err := s.kube.Get(ctx, n, secret); err != nil {
@@ -64,7 +62,7 @@ func (s *Store) read(ctx context.Context, name string, o Owner) (*Credential, er
 		}
 		return nil, fmt.Errorf("cannot get Secret %q: %w", n, err)
 	}
-	return decode(secret, o)
+	return decode(secret)
 }
 
 // All returns all valid credentials, including retained ones.
@@ -75,30 +73,19 @@ func (s *Store) All(ctx context.Context) ([]*Credential, error) {
 	}
 	var all []*Credential
 	for i := range l.Items {
-		d := l.Items[i].Data
-		o := Owner{
-			Kind: string(d[keyOwnerKind]), Namespace: string(d[keyOwnerNamespace]), Name: string(d[keyOwnerName]), UID: types.UID(d[keyOwnerUID]),
-		}
-		if c, err := decode(&l.Items[i], o); err == nil && c.SecretName() == l.Items[i].Name {
+		if c, err := decode(&l.Items[i]); err == nil {
 			all = append(all, c)
 		}
 	}
 	return all, nil
 }
 
-// Holders returns all credentials for a team.
-func (s *Store) Holders(ctx context.Context, endpoint string, team int64) ([]*Credential, error) {
+func (s *Store) first(ctx context.Context, match func(*Credential) bool) (*Credential, error) {
 	all, err := s.All(ctx)
-	if err != nil {
-		return nil, err
+	if i := slices.IndexFunc(all, match); i >= 0 {
+		return all[i], nil
 	}
-	var holders []*Credential
-	for _, c := range all {
-		if c.Endpoint == endpoint && c.TeamID == team {
-			holders = append(holders, c)
-		}
-	}
-	return holders, nil
+	return nil, err
 }
 
 // Save creates or updates the Secret of a credential. It returns a conflict if the Secret has
@@ -123,13 +110,13 @@ func (s *Store) SaveKey(ctx context.Context, c *Credential) error {
 	// This error only says that the time is over.
 	_ = wait.PollUntilContextTimeout(context.WithoutCancel(ctx), saveInterval, saveTimeout, true, func(ctx context.Context) (bool, error) {
 		last = s.Save(ctx, c)
-		return last == nil || final(last), nil
+		return last == nil || permanent(last), nil
 	})
 	return last
 }
 
-// final reports whether an error is permanent.
-func final(err error) bool {
+// permanent reports whether a retry cannot help.
+func permanent(err error) bool {
 	return kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) || kerrors.IsForbidden(err) || kerrors.IsInvalid(err) || kerrors.IsNotFound(err)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/team"
 	"github.com/ryuvia/provider-terdut/test/terdutserver"
 )
 
@@ -16,13 +17,14 @@ import (
 func TestConcurrentAdoption(t *testing.T) {
 	w, _ := withServer(t)
 	w.Edit(func(s *terdutserver.State) { s.Teams = append(s.Teams, terdutserver.Team{ID: 70, Name: "theirs"}) })
+	connector := team.Managed(w.Manager, w.Options).Connector
 	var clients []managed.TypedExternalClient[*v1alpha1.Team]
 	teams := []*v1alpha1.Team{newTeam("first"), newTeam("second")}
 	for _, m := range teams {
 		meta.SetExternalName(m, "70")
 		m.Spec.ForProvider.DisplayName = ptr("theirs")
 		w.Create(m)
-		e, err := w.Teams.Connect(t.Context(), m)
+		e, err := connector.Connect(t.Context(), m)
 		if err != nil {
 			t.Fatal(err)
 		}

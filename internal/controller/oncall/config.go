@@ -4,10 +4,8 @@ package oncall
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -33,14 +31,13 @@ func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
 // ConfigGroup describes both kinds of provider config. Only Teams refer to them, because the other
 // kinds use the key of their Team.
 func ConfigGroup(kube client.Reader, o setup.Options) setup.ConfigGroup {
-	p := &prober{oncall: o.Oncall}
 	return setup.ConfigGroup{
 		GroupVersion: v1alpha1.SchemeGroupVersion,
 		Users:        []schema.GroupVersionKind{v1alpha1.TeamGroupVersionKind},
 		Version:      bootstrapVersion(kube),
 		Watch:        watchBootstraps(kube),
 		Secrets:      o.Oncall.Secrets,
-		Probe:        p.probe,
+		Probe:        func(ctx context.Context, pc resource.ProviderConfig) bool { return probe(ctx, o.Oncall, pc) },
 		Forget:       o.Oncall.Forget,
 	}
 }
@@ -53,12 +50,8 @@ func bootstrapVersion(kube client.Reader) func(context.Context, resource.Provide
 			return "", nil
 		}
 		b := &v1alpha1.Bootstrap{}
-		n := types.NamespacedName{Namespace: c.Namespace, Name: c.Spec.BootstrapRef.Name}
-		if err := kube.Get(ctx, n, b); err != nil {
-			if kerrors.IsNotFound(err) {
-				return "", nil
-			}
-			return "", fmt.Errorf("cannot get Bootstrap %q: %w", n, err)
+		if err := kube.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.Spec.BootstrapRef.Name}, b); err != nil {
+			return "", client.IgnoreNotFound(err)
 		}
 		ready := b.GetCondition(v1alpha1.TypeBootstrapped)
 		return fmt.Sprint(b.UID, b.Generation, b.Status.AtProvider.KeyID, ready.Status), nil
@@ -69,15 +62,8 @@ func bootstrapVersion(kube client.Reader) func(context.Context, resource.Provide
 func watchBootstraps(kube client.Reader) func(*builder.Builder) {
 	return func(b *builder.Builder) {
 		b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-			l := &v1alpha1.ProviderConfigList{}
-			if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: o.GetName()}); err != nil {
-				return nil
-			}
-			rs := make([]reconcile.Request, len(l.Items))
-			for i := range l.Items {
-				rs[i].NamespacedName = client.ObjectKeyFromObject(&l.Items[i])
-			}
-			return rs
+			return setup.ListKeys(ctx, kube, &v1alpha1.ProviderConfigList{},
+				client.InNamespace(o.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: o.GetName()})
 		}))
 	}
 }
@@ -86,15 +72,13 @@ func watchBootstraps(kube client.Reader) func(*builder.Builder) {
 // if the key lacks the permission.
 const probeName = "provider-terdut-probe"
 
-type prober struct{ oncall *connect.Oncall }
-
 // probe checks the server of a config and writes the status of the config.
-func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
+func probe(ctx context.Context, oncall *connect.Oncall, pc resource.ProviderConfig) bool {
 	status := statusOf(pc)
 	status.ObservedGeneration = pc.GetGeneration()
 	status.Server = v1alpha1.ServerObservation{}
 
-	s, err := p.oncall.Server(ctx, pc)
+	s, err := oncall.Server(ctx, pc)
 	if err != nil {
 		return setup.SetProbeResult(pc, connect.TerdutReason(err), err.Error())
 	}
@@ -105,7 +89,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	}
 	status.Server.TLS = tls
 	if _, err := s.Client.FindTeam(ctx, probeName); err != nil {
-		return setup.SetProbeResult(pc, connect.TerdutReason(err), strings.ReplaceAll(err.Error(), "find team \""+probeName+"\"", "search for teams, which needs an instance-scoped key"))
+		return setup.SetProbeResult(pc, connect.TerdutReason(err), "cannot verify that the key is instance-scoped: "+err.Error())
 	}
 	return setup.SetProbeResult(pc, v1alpha1.ReasonProbed, "")
 }

@@ -47,7 +47,7 @@ func TestUnreachable(t *testing.T) {
 	w.reconcileUntilReady(b)
 }
 
-// TestOrphaned verifies that a Team is released if its server does not answer and the config or
+// TestOrphaned verifies that a Team is orphaned if its server does not answer and the config or
 // the Bootstrap is deleted as well.
 func TestOrphaned(t *testing.T) {
 	for name, goes := range map[string]func(*world, *v1alpha1.Bootstrap, *v1alpha1.ProviderConfig){
@@ -67,7 +67,7 @@ func TestOrphaned(t *testing.T) {
 			w.Remove(m)
 			goes(w, b, c)
 			if err := w.Reconcile(m); err == nil || !w.Load(m) {
-				t.Error("the object was released after the first failure")
+				t.Error("the object was orphaned after the first failure")
 			}
 			w.GracePeriod = time.Nanosecond
 			w.Start()
@@ -316,37 +316,4 @@ func TestServerNotReady(t *testing.T) {
 	}
 	answer()
 	w.reconcileUntilReady(b)
-}
-
-// TestRetainedEarlier verifies that a credential without the uid of its namespace, from an earlier
-// version, is retained for the next Bootstrap.
-func TestRetainedEarlier(t *testing.T) {
-	for name, reconciled := range map[string]bool{"Reconciled": true, "DeletedAtOnce": false} {
-		t.Run(name, func(t *testing.T) {
-			w, b := withServer(t)
-			c, err := w.Options.Credentials.Bootstrap(t.Context(), b)
-			if err != nil {
-				t.Fatal(err)
-			}
-			c.NamespaceUID = ""
-			if err := w.Options.Credentials.Save(t.Context(), c); err != nil {
-				t.Fatal(err)
-			}
-			if reconciled {
-				w.reconcileUntilReady(b)
-				w.expectNoWrites(b)
-				// The runtime does not call the controller to delete this object.
-				oncalltest.Change(w.World, b, func(b *v1alpha1.Bootstrap) {
-					b.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionObserve, xpv2.ManagementActionCreate, xpv2.ManagementActionUpdate}
-				})
-			}
-			w.Remove(b)
-			if err := w.reconcileAll(2, b); err != nil || w.Load(b) {
-				t.Fatalf("the object still exists: %v", err)
-			}
-			next := newBootstrap(w)
-			w.Create(next)
-			w.reconcileUntilReady(next)
-		})
-	}
 }

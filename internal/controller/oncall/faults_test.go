@@ -88,6 +88,7 @@ func (s stage) reconcileWithFault(t *testing.T, f terdutserver.Fault) {
 		w.addUnmanagedTeam()
 	}
 	was := w.State()
+	w.Server.ResetRequests()
 	w.Server.Inject(f)
 	s.do(w, b, m)
 	rows := func() (int, int) { st := w.State(); return len(st.Teams), len(st.ServiceAccounts) }
@@ -98,6 +99,9 @@ func (s stage) reconcileWithFault(t *testing.T, f terdutserver.Fault) {
 		if nowTeams > max(teams, len(was.Teams)+1) || nowAccounts > max(accounts, len(was.ServiceAccounts)+2) {
 			t.Fatalf("the server has %d teams and %d accounts while it misbehaves", nowTeams, nowAccounts)
 		}
+	}
+	if w.Server.Count(f.Method, f.Route, "") == 0 {
+		t.Fatal("no request got the fault")
 	}
 	w.Server.ClearFaults()
 	w.reconcileStage(t, s, b, m)
@@ -121,16 +125,16 @@ func (w *world) reconcileStage(t *testing.T, s stage, b *v1alpha1.Bootstrap, m *
 		}
 		return b.GetCondition(xpv2.TypeReady).Reason == xpv2.ReasonAvailable && m.GetCondition(xpv2.TypeReady).Reason == xpv2.ReasonAvailable
 	}
-	let := false
+	adminKeySet := false
 	for deadline := time.Now().Add(30 * time.Second); ; {
 		err := w.reconcileAll(1, b, m)
 		if err == nil && done() && w.reconcileAll(2, b, m) == nil {
 			return
 		}
-		if b.GetCondition(v1alpha1.TypeBootstrapped).Reason == v1alpha1.ReasonBootstrapStateLost && !let && s.first {
+		if b.GetCondition(v1alpha1.TypeBootstrapped).Reason == v1alpha1.ReasonBootstrapStateLost && !adminKeySet && s.first {
 			// The response with the first user's key was lost.
 			w.setAdminKey(b)
-			let = true
+			adminKeySet = true
 		}
 		if time.Now().After(deadline) {
 			t.Fatalf("the stage does not end: %v; %v; %v", err, b.GetCondition(v1alpha1.TypeBootstrapped), m.GetCondition(v1alpha1.TypeTeamReady))

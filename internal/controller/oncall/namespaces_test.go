@@ -207,7 +207,7 @@ func TestNoCredentialElsewhere(t *testing.T) {
 			if secrets, ok := l.(*corev1.SecretList); ok {
 				for _, s := range secrets.Items {
 					if s.Namespace != oncalltest.System {
-						fmt.Fprint(&text, s.Data, s.StringData)
+						fmt.Fprintf(&text, "%s %s", s.Data, s.StringData)
 					}
 				}
 				continue

@@ -3,6 +3,7 @@ package oncall_test
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -37,16 +38,9 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-// births counts the objects for their uids.
-var births = make(chan int, 1)
+var lastUID atomic.Int64
 
-func init() { births <- 0 }
-
-func uid() types.UID {
-	n := <-births + 1
-	births <- n
-	return types.UID(fmt.Sprintf("uid-%d", n))
-}
+func uid() types.UID { return types.UID(fmt.Sprintf("uid-%d", lastUID.Add(1))) }
 
 // newBootstrap returns a Bootstrap "terdut" in the namespace ops.
 func newBootstrap(w *world, mods ...func(*v1alpha1.Bootstrap)) *v1alpha1.Bootstrap {

@@ -12,7 +12,6 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/oncalltest"
 	"github.com/ryuvia/provider-terdut/test/terdutserver"
 )
@@ -98,7 +97,7 @@ func TestPages(t *testing.T) {
 		s.Teams = append(s.Teams, terdutserver.Team{ID: 2000, Name: "twice"}, terdutserver.Team{ID: 2001, Name: "twice"})
 	})
 	w.Server.ResetRequests()
-	if err := w.reconcileAll(3, twice); !terdut.IsAmbiguous(err) {
+	if err := w.reconcileAll(3, twice); err == nil || !strings.Contains(err.Error(), "2000 and 2001") {
 		t.Errorf("want an ambiguous name, got %v", err)
 	}
 	w.expectNoServerWrites()
@@ -129,7 +128,7 @@ func TestKeyRevoked(t *testing.T) {
 	}
 	w.Remove(m)
 	if err := w.reconcileAll(3, m); err == nil || !w.Load(m) {
-		t.Error("the object was released")
+		t.Error("the object was orphaned")
 	}
 	w.expectNoServerWrites()
 

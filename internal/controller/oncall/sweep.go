@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
@@ -31,18 +31,12 @@ type Sweeper struct {
 
 // Start implements manager.Runnable. It runs on the leader only.
 func (s *Sweeper) Start(ctx context.Context) error {
-	t := time.NewTicker(sweepInterval)
-	defer t.Stop()
-	for {
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := s.Sweep(ctx); err != nil {
 			s.Log.Info("cannot sweep credentials", "error", err.Error())
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-t.C:
-		}
-	}
+	}, sweepInterval)
+	return nil
 }
 
 // Sweep deletes or retains the credentials once.
@@ -61,7 +55,7 @@ func (s *Sweeper) Sweep(ctx context.Context) error {
 		case err != nil:
 		case !gone:
 			continue
-		case c.Owner.Kind == v1alpha1.BootstrapKind && (c.Complete() || c.AdminToken != ""):
+		case c.Owner.Kind == v1alpha1.BootstrapKind && c.AnyToken() != "":
 			err = s.Store.Retain(ctx, c)
 		default:
 			err = s.Store.Delete(ctx, c)
@@ -75,11 +69,7 @@ func (s *Sweeper) gone(ctx context.Context, o credential.Owner) (bool, error) {
 	m := &metav1.PartialObjectMetadata{}
 	m.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(o.Kind))
 	n := types.NamespacedName{Namespace: o.Namespace, Name: o.Name}
-	err := s.Live.Get(ctx, n, m)
-	if kerrors.IsNotFound(err) {
-		return true, nil
-	}
-	if err != nil {
+	if err := s.Live.Get(ctx, n, m); client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("cannot get %s %q: %w", o.Kind, n, err)
 	}
 	return m.GetUID() != o.UID, nil

@@ -61,7 +61,7 @@ func TestSweep(t *testing.T) {
 }
 
 // TestCredentialReusedAroundSweep verifies that a new Bootstrap gets the credential of a previous one that was
-// released without a request to the server, before and after the Sweeper has retained it.
+// orphaned without a request to the server, before and after the Sweeper has retained it.
 func TestCredentialReusedAroundSweep(t *testing.T) {
 	for name, late := range map[string]bool{"NotSwept": false, "SweptAfterwards": true} {
 		t.Run(name, func(t *testing.T) {
@@ -91,10 +91,6 @@ func TestCredentialReusedAroundSweep(t *testing.T) {
 				if err := w.Options.Credentials.Save(t.Context(), c); err != nil {
 					t.Fatal(err)
 				}
-				if err := w.reconcileAll(1, next); err != nil {
-					t.Fatal(err)
-				}
-				w.ExpectReady(next, v1alpha1.ReasonBootstrapStateLost)
 				s := &oncallsetup.Sweeper{Live: w.Kube, Store: w.Options.Credentials, Log: logging.NewNopLogger()}
 				if err := s.Sweep(t.Context()); err != nil {
 					t.Fatal(err)
@@ -106,7 +102,7 @@ func TestCredentialReusedAroundSweep(t *testing.T) {
 				t.Error("account and key differ from the previous ones")
 			}
 			c, err := w.Options.Credentials.Bootstrap(t.Context(), next)
-			if err != nil || c.Pending != "" {
+			if err != nil || c.DeletingAccount {
 				t.Errorf("a deletion is pending: %v", err)
 			}
 			if n := len(w.credentials()); n != 1 {

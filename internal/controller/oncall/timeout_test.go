@@ -8,12 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/feature"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/resource/fake"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/tools/record"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -27,11 +24,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/bootstrap"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
-
-// A manager gives a reconciler its client and a recorder that drops all events.
-type manager struct{ fake.Manager }
-
-func (*manager) GetEventRecorderFor(string) record.EventRecorder { return &record.FakeRecorder{} }
 
 // TestSilentServers verifies that objects become Ready while many servers in other namespaces never
 // answer.
@@ -67,13 +59,9 @@ func TestSilentServers(t *testing.T) {
 func startBootstraps(w *world, objects []client.Object) {
 	w.T.Helper()
 	o := w.Options
-	o.MaxConcurrentReconciles, o.PollInterval, o.Timeout, o.Features = 2, time.Hour, time.Hour, &feature.Flags{}
-	o.Features.Enable(feature.EnableBetaManagementPolicies)
+	o.MaxConcurrentReconciles, o.PollInterval, o.Timeout = 2, time.Hour, time.Hour
 	options := o.ForControllerRuntime()
-	options.Reconciler = setup.NewReconciler(&manager{fake.Manager{Client: w.Client, Scheme: w.Kube.Scheme()}}, o, setup.Kind[*v1alpha1.Bootstrap]{
-		GVK: v1alpha1.BootstrapGroupVersionKind, Object: &v1alpha1.Bootstrap{}, List: &v1alpha1.BootstrapList{},
-		Connector: bootstrap.NewConnector(o, w.Client, w.Client, w.Events),
-	})
+	options.Reconciler = setup.NewReconciler(w.Manager, o, bootstrap.Managed(w.Manager, o))
 	c, err := controller.NewUnmanaged("bootstraps", options)
 	if err != nil {
 		w.T.Fatal(err)

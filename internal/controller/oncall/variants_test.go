@@ -1,6 +1,7 @@
 package oncall_test
 
 import (
+	"net/http"
 	"testing"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
@@ -55,7 +56,14 @@ func testNoKeyList(t *testing.T) {
 		t.Errorf("there are %d keys after a rotation, want %d", n, keys)
 	}
 
-	// A key that does not work is replaced with its account, because that revokes all other keys.
+	// A revoked key is replaced with a new key of the same account. The key that an interrupted
+	// rotation has left is revoked too.
+	restore := w.Server.Inject(terdutserver.Fault{Method: http.MethodDelete, Drop: true})
+	oncalltest.Change(w.World, m, func(m *v1alpha1.Team) { m.Spec.ForProvider.KeyRotation.Trigger = "3" })
+	if w.Reconcile(m) == nil {
+		t.Fatal("the rotation was not interrupted")
+	}
+	restore()
 	account := m.Status.AtProvider.ServiceAccountID
 	w.Edit(func(s *terdutserver.State) {
 		for i := range s.Keys {
@@ -65,7 +73,7 @@ func testNoKeyList(t *testing.T) {
 		}
 	})
 	w.reconcileUntilReady(b, m)
-	if m.Status.AtProvider.ServiceAccountID == account || len(w.State().Keys) != keys {
+	if m.Status.AtProvider.ServiceAccountID != account || len(w.State().Keys) != keys {
 		t.Errorf("the account is %d, and there are %d keys", m.Status.AtProvider.ServiceAccountID, len(w.State().Keys))
 	}
 

@@ -5,6 +5,8 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -46,6 +48,18 @@ func Keys[T client.Object](objects ...T) []reconcile.Request {
 	rs := make([]reconcile.Request, len(objects))
 	for i, o := range objects {
 		rs[i] = reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)}
+	}
+	return rs
+}
+
+// ListKeys returns a reconcile request for each object of a list from the cache. A watch cannot
+// report an error, so after one the objects wait for their next poll.
+func ListKeys(ctx context.Context, kube client.Reader, l client.ObjectList, opts ...client.ListOption) (rs []reconcile.Request) {
+	if kube.List(ctx, l, opts...) == nil {
+		_ = apimeta.EachListItem(l, func(o runtime.Object) error {
+			rs = append(rs, Keys(o.(client.Object))...)
+			return nil
+		})
 	}
 	return rs
 }

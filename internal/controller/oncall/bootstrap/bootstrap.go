@@ -18,10 +18,10 @@ package bootstrap
 import (
 	"context"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -41,35 +41,32 @@ import (
 // Setup starts the controller of Bootstraps.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	kube := mgr.GetClient()
-	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(managed.ControllerName(v1alpha1.BootstrapGroupVersionKind.GroupKind().String())))
-	k := setup.Kind[*v1alpha1.Bootstrap]{
-		GVK:       v1alpha1.BootstrapGroupVersionKind,
-		Object:    &v1alpha1.Bootstrap{},
-		List:      &v1alpha1.BootstrapList{},
-		Connector: NewConnector(o, kube, mgr.GetAPIReader(), recorder),
+	return setup.Managed(mgr, o, Managed(mgr, o), setup.WatchSecrets(usersOf(kube, o.Credentials)), watchTeams(kube))
+}
+
+// Managed returns how Bootstraps are reconciled.
+func Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[*v1alpha1.Bootstrap] {
+	return setup.Kind[*v1alpha1.Bootstrap]{
+		GVK:    v1alpha1.BootstrapGroupVersionKind,
+		Object: &v1alpha1.Bootstrap{},
+		List:   &v1alpha1.BootstrapList{},
+		Connector: &connector{
+			Reporter: report.New(mgr, o, v1alpha1.BootstrapGroupVersionKind, v1alpha1.TypeBootstrapped),
+			terdut:   o.Terdut, store: o.Credentials, secrets: o.Secrets, kube: mgr.GetClient(), live: mgr.GetAPIReader(), outages: o.Outages,
+		},
 		// There is no event when a server becomes available.
 		PollFast: func(mg *v1alpha1.Bootstrap) bool {
 			return mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonServerNotReady
 		},
 	}
-	return setup.Managed(mgr, o, k,
-		setup.WatchSecrets(usersOf(kube, o.Credentials)),
-		watchTeams(kube),
-	)
 }
 
 // usersOf returns the Bootstraps that read an administrator's key from a Secret, and the one whose
 // credential it contains.
 func usersOf(kube client.Reader, store *credential.Store) handler.MapFunc {
 	return func(ctx context.Context, s client.Object) []reconcile.Request {
-		l := &v1alpha1.BootstrapList{}
-		if err := kube.List(ctx, l, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BootstrapBySecret: s.GetName()}); err != nil {
-			return nil
-		}
-		rs := make([]reconcile.Request, 0, len(l.Items)+1)
-		for i := range l.Items {
-			rs = append(rs, setup.Keys(&l.Items[i])...)
-		}
+		rs := setup.ListKeys(ctx, kube, &v1alpha1.BootstrapList{},
+			client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BootstrapBySecret: s.GetName()})
 		if kind, n, ok := store.OwnerOfSecret(s); ok && kind == v1alpha1.BootstrapKind {
 			rs = append(rs, reconcile.Request{NamespacedName: n})
 		}
@@ -104,14 +101,6 @@ type connector struct {
 	outages *setup.OutageTracker
 }
 
-// NewConnector returns the connector of Bootstraps.
-func NewConnector(o setup.Options, kube client.Client, live client.Reader, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.Bootstrap] {
-	return &connector{
-		Reporter: report.New(o, v1alpha1.BootstrapKind, v1alpha1.TypeBootstrapped, r),
-		terdut:   o.Terdut, store: o.Credentials, secrets: o.Secrets, kube: kube, live: live, outages: o.Outages,
-	}
-}
-
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.TypedExternalClient[*v1alpha1.Bootstrap], error) {
 	cred, err := c.store.Bootstrap(ctx, mg)
 	if err != nil {
@@ -120,10 +109,7 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Bootstrap) (manage
 	if cred == nil {
 		cred = credential.New(credential.OwnerOf(v1alpha1.BootstrapKind, mg))
 	}
-	e := &external{connector: c, cred: cred}
-	if p := mg.Spec.ForProvider; p.CABundle != nil {
-		e.caBundle = *p.CABundle
-	}
+	e := &external{connector: c, cred: cred, caBundle: ptr.Deref(mg.Spec.ForProvider.CABundle, "")}
 	if meta.WasDeleted(mg) {
 		return e, nil // An invalid endpoint must not block the deletion.
 	}

@@ -13,56 +13,62 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 	"github.com/ryuvia/provider-terdut/internal/connect"
-	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
-	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
+// An accountState decides what the deletion policy Delete does on the server.
+//
+//	state      the account                                           action
+//	exclusive  was created by this object, and has only its keys     delete the account
+//	shared     existed before, has other keys, or cannot list keys   revoke the keys of this object
+//	removed    does not exist, or has only keys of other users       none
+type accountState int
+
+const (
+	exclusive accountState = iota
+	shared
+	removed
+)
+
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
-	user, err := e.user(ctx, mg)
-	if err == nil && user != "" {
-		err = report.Stopped(v1alpha1.ReasonInUse, "Team %q uses this account: it must be deleted first", user)
+	team, err := e.blockingTeam(ctx, mg)
+	if e.inUse = team != ""; e.inUse {
+		return e.Stop(mg, v1alpha1.ReasonInUse, fmt.Sprintf("Team %q uses this account: it must be deleted first", team)), nil
 	}
-	if err != nil {
-		return e.Problem(mg, err)
-	}
-	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, nil
+	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, e.Fail(mg, err)
 }
 
 // Delete deletes the account and the credential, or retains the credential for the next Bootstrap
 // with this name and server.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalDelete, error) {
-	if user, err := e.user(ctx, mg); err != nil || user != "" || !e.cred.Stored() {
-		return managed.ExternalDelete{}, err
+	return managed.ExternalDelete{}, e.Fail(mg, e.delete(ctx, mg))
+}
+
+func (e *external) delete(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+	switch {
+	case e.inUse:
+		return nil
+	case e.cred.AnyToken() == "":
+		return e.store.Delete(ctx, e.cred)
+	case mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete:
+		return e.retain(ctx, mg)
 	}
-	if mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete {
-		return managed.ExternalDelete{}, e.retain(ctx, mg)
-	}
-	err := e.remove(ctx, mg)
-	unreachable := terdut.IsUnavailable(err) || terdut.IsNotAPI(err) || terdut.IsUnauthorized(err)
-	if unreachable && e.outages.GracePeriodExpired(e.cred.Endpoint) {
-		// Nothing needs the account any more. The credential is retained in case the server comes
-		// back.
-		e.Release(mg, err)
-		return managed.ExternalDelete{}, e.retain(ctx, mg)
-	}
-	if !unreachable {
+	err := e.removeAccount(ctx, mg)
+	if unreachable := terdut.IsUnavailable(err) || terdut.IsNotAPI(err) || terdut.IsUnauthorized(err); !unreachable {
 		e.outages.Reset(e.cred.Endpoint)
+	} else if e.outages.GracePeriodExpired(e.cred.Endpoint) {
+		e.Orphaned(mg, err)
+		return e.retain(ctx, mg) // The server may come back.
 	}
 	if err != nil {
-		return managed.ExternalDelete{}, e.Fail(mg, err)
+		return err
 	}
-	return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
+	e.Event(mg, reasonDeleted, "deleted the service account, or only the key of this object if the account has other users")
+	return e.store.Delete(ctx, e.cred)
 }
 
 func (e *external) retain(ctx context.Context, mg *v1alpha1.Bootstrap) error {
-	if !e.cred.Complete() && e.cred.AdminToken == "" {
-		return e.store.Delete(ctx, e.cred)
-	}
-	if err := e.storeNamespace(ctx, mg); err != nil {
-		return err
-	}
 	if err := e.store.Retain(ctx, e.cred); err != nil {
 		return err
 	}
@@ -70,79 +76,76 @@ func (e *external) retain(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	return nil
 }
 
-// remove deletes the account. If the account existed before or has other users, remove only revokes
-// the keys of this object.
-func (e *external) remove(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+// removeAccount carries out the action for the state of the account, and verifies the result.
+func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
-	token := c.Token
-	if token == "" {
-		token = c.AdminToken
-	}
-	if token == "" {
-		return nil
-	}
-	cl, err := e.terdut.Client(c.Endpoint, c.CABundle, token)
+	cl, err := e.terdut.Client(c.Endpoint, c.CABundle, c.AnyToken())
 	if err != nil {
 		return err
 	}
+	state, err := e.readAccountState(ctx, mg, cl)
+	if err != nil || state == removed {
+		return err
+	}
+	c.CreatingAccount, c.DeletingAccount = false, true
+	if err := e.store.Save(ctx, c); err != nil {
+		return err
+	}
+	if state == exclusive {
+		err = cl.DeleteServiceAccount(ctx, c.ServiceAccountID)
+	} else {
+		err = e.revokeOwnKeys(ctx, cl)
+	}
+	if err != nil && !refused(err) {
+		return err
+	}
+	if state, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
+		return err
+	}
+	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", c.ServiceAccountID), v1alpha1.ReasonUnreachable)
+}
+
+func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, error) {
+	c := e.cred
 	if c.ServiceAccountID == 0 {
 		// The create was interrupted before the id was stored.
 		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
-		if err != nil || a == nil {
-			return err
+		if a == nil {
+			return removed, err
 		}
-		c.ServiceAccountID, c.AccountExisted = a.ID, c.Pending != credential.PendingAccount
+		c.ServiceAccountID, c.AccountExisted = a.ID, !c.CreatingAccount
 	}
-	id := c.ServiceAccountID
-	for range 2 { // The second iteration verifies the deletion.
-		keys, err := cl.ServiceAccountKeys(ctx, id)
-		switch {
-		case terdut.IsNotFound(err), terdut.IsUnauthorized(err) && c.Pending == credential.PendingDeletion:
-			// The key is deleted with its account.
-			e.Event(mg, reasonDeleted, "deleted service account %d, or only the key of this object if the account has other users", id)
-			return nil
-		case err != nil && !terdut.IsUnsupported(err):
-			return err
-		}
-		if c.Pending != credential.PendingDeletion {
-			c.Pending = credential.PendingDeletion
-			if err := e.store.Save(ctx, c); err != nil {
-				return err
-			}
-		}
-		e.keysHidden = err != nil
-		shared := c.AccountExisted || slices.ContainsFunc(keys, func(k terdut.KeyInfo) bool { return !e.created(k.ID) })
-		if e.keysHidden || shared {
-			if err := e.revokeAll(ctx, cl, keys); err != nil || c.Token == "" {
-				return err
-			}
-		} else if err := cl.DeleteServiceAccount(ctx, id); err != nil && !refused(err) {
-			return err
-		}
+	switch err := e.listKeys(ctx, cl); {
+	case terdut.IsNotFound(err), terdut.IsUnauthorized(err) && c.DeletingAccount: // The deletion also revokes the key of the client.
+		return removed, nil
+	case err != nil:
+		return 0, err
+	case !c.AccountExisted && !e.keysHidden && !slices.ContainsFunc(e.keys, func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) }):
+		return exclusive, nil
+	case c.Complete() || len(e.unusedKeys()) > 0:
+		return shared, nil
 	}
-	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", id), v1alpha1.ReasonUnreachable)
+	return removed, nil
 }
 
-// revokeAll revokes the keys of this object. The current key is the last one, because the requests
-// use it.
-func (e *external) revokeAll(ctx context.Context, cl *terdut.Client, keys []terdut.KeyInfo) error {
-	e.keys = keys
-	ids := e.unused()
-	if e.cred.KeyID != 0 {
+// revokeOwnKeys revokes the current key last, because the requests use it.
+func (e *external) revokeOwnKeys(ctx context.Context, cl *terdut.Client) error {
+	ids := e.unusedKeys()
+	if e.cred.Complete() {
 		ids = append(ids, e.cred.KeyID)
 	}
 	for _, id := range ids {
-		if err := cl.DeleteServiceAccountKey(ctx, e.cred.ServiceAccountID, id); err != nil && !refused(err) {
+		if err := cl.DeleteServiceAccountKey(ctx, e.cred.ServiceAccountID, id); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
 	}
 	return nil
 }
 
-// user returns the name of a Team that uses this account, or an empty string. While the namespace
+// blockingTeam returns the name of a Team that uses this account, or an empty string. While the namespace
 // is being deleted, a Team of another namespace counts only if it is being deleted as well.
 // Otherwise, that Team could block the deletion of the namespace for ever.
-func (e *external) user(ctx context.Context, mg *v1alpha1.Bootstrap) (string, error) {
+func (e *external) blockingTeam(ctx context.Context, mg *v1alpha1.Bootstrap) (string, error) {
 	configs := &v1alpha1.ProviderConfigList{}
 	err := e.kube.List(ctx, configs, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: mg.GetName()})
 	if err != nil {

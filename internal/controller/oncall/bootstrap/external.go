@@ -8,6 +8,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
@@ -28,31 +29,28 @@ type external struct {
 	cred *credential.Credential
 	// keyRefused is true if the server does not accept the stored key.
 	keyRefused bool
-	// keys of the account. They are only known if the stored key is one of them.
+	// keys of the account.
 	keys []terdut.KeyInfo
 	// keysHidden is true if the server cannot list keys.
 	keysHidden bool
+	// inUse is true if a Team blocks the deletion.
+	inUse bool
 }
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
-	e.project(mg)
+	e.setStatus(mg)
 	c := e.cred
 	switch {
 	case meta.WasDeleted(mg):
 		return e.observeDeleted(ctx, mg)
 	case setup.OnlyObserves(mg):
 		return e.observeOnly(ctx, mg)
-	}
-	if err := e.storeNamespace(ctx, mg); err != nil {
-		return e.Problem(mg, err)
-	}
-	switch {
 	case c.Stored() && c.Endpoint != e.server.Endpoint():
 		return e.Problem(mg, report.Stopped(v1alpha1.ReasonConflict, "the service account is on %q: the endpoint cannot be changed", c.Endpoint))
 	case c.Complete():
 		return e.observeKey(ctx, mg)
 	}
-	if err := e.locked(ctx, mg); err != nil {
+	if err := e.checkStateLost(ctx, mg); err != nil {
 		return e.Problem(mg, err)
 	}
 	if _, err := e.server.Healthy(ctx); err != nil {
@@ -66,31 +64,29 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 // is left.
 func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	c := e.cred
-	keys, err := e.server.WithToken(c.Token).ServiceAccountKeys(ctx, c.ServiceAccountID)
+	err := e.listKeys(ctx, e.server.WithToken(c.Token))
 	if refused(err) {
 		e.keyRefused = true
-		if err := e.locked(ctx, mg); err != nil {
+		if err := e.checkStateLost(ctx, mg); err != nil {
 			return e.Problem(mg, err)
 		}
 		return report.Outdated, nil
 	}
-	// A server that cannot list keys has still accepted this key.
-	if e.keysHidden = terdut.IsUnsupported(err); err != nil && !e.keysHidden {
+	if err != nil {
 		return e.Problem(mg, err)
 	}
-	e.setKeys(keys)
 	if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(c.ServiceAccountID, 10)); err != nil {
 		return managed.ExternalObservation{}, err
 	}
 	if c.Trigger != trigger(mg) || c.CABundle != e.caBundle || c.FailedAttempt != "" || c.RetiredKeyID != 0 || (c.CreatingKey && !e.keysHidden) {
 		return report.Outdated, nil
 	}
-	e.ready(ctx, mg)
+	e.reportReady(ctx, mg)
 	return report.UpToDate, nil
 }
 
-// ready reports that the key works, and what the provider knows about the server.
-func (e *external) ready(ctx context.Context, mg *v1alpha1.Bootstrap) {
+// reportReady reports that the key works, and what the provider knows about the server.
+func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 	message := mg.GetCondition(v1alpha1.TypeBootstrapped).Message
 	if description, err := e.server.WithToken(e.cred.Token).Describe(ctx, e.cred.ServiceAccountID); err == nil {
 		message = description
@@ -101,9 +97,9 @@ func (e *external) ready(ctx context.Context, mg *v1alpha1.Bootstrap) {
 // refused reports whether the server does not know a key or its account.
 func refused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
-// locked returns errLocked if the server already has users, and the attempt to get a key has
+// checkStateLost returns errStateLost if the server already has users, and the attempt to get a key has
 // failed. It returns nil if the administrator's key in the spec has changed since that attempt.
-func (e *external) locked(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
 	if c.FailedAttempt == "" || c.AdminToken != "" {
 		return nil
@@ -112,15 +108,15 @@ func (e *external) locked(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 		return err
 	}
 	if !c.Complete() {
-		// The Sweeper may have retained the credential of a previous object since the attempt.
-		if kept, err := e.store.Retained(ctx, c.Owner, c.NamespaceUID, c.Endpoint); err != nil || kept != nil {
+		// The credential of a previous object may have been restored since the attempt.
+		if kept, err := e.store.Predecessor(ctx, c); err != nil || kept != nil {
 			return err
 		}
 	}
-	return errLocked
+	return errStateLost
 }
 
-var errLocked = report.Stopped(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
+var errStateLost = report.Stopped(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
 	"set spec.forProvider.adminKeySecretRef to a Secret of this namespace with an administrator's API key")
 
 // noAdminKey is the attempt without an administrator's key.
@@ -183,16 +179,16 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.
 	if err := update(ctx, mg); err != nil {
 		return managed.ExternalUpdate{}, e.Fail(mg, err)
 	}
-	e.project(mg)
-	e.ready(ctx, mg)
+	e.setStatus(mg)
+	e.reportReady(ctx, mg)
 	return managed.ExternalUpdate{}, nil
 }
 
 // Disconnect does nothing, because clients are shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
-// project writes the credential to the status. The provider never reads it from there.
-func (e *external) project(mg *v1alpha1.Bootstrap) {
+// setStatus writes the credential to the status. The provider never reads it from there.
+func (e *external) setStatus(mg *v1alpha1.Bootstrap) {
 	o := v1alpha1.BootstrapObservation{DeletionPolicy: mg.Spec.ForProvider.DeletionPolicy}
 	if e.cred.Stored() {
 		o.ServiceAccountID, o.KeyID, o.KeyRotationTrigger = e.cred.ServiceAccountID, e.cred.KeyID, e.cred.Trigger
@@ -202,8 +198,5 @@ func (e *external) project(mg *v1alpha1.Bootstrap) {
 }
 
 func trigger(mg *v1alpha1.Bootstrap) string {
-	if r := mg.Spec.ForProvider.KeyRotation; r != nil {
-		return r.Trigger
-	}
-	return ""
+	return ptr.Deref(mg.Spec.ForProvider.KeyRotation, v1alpha1.KeyRotation{}).Trigger
 }

@@ -13,17 +13,25 @@ import (
 // the keys that it has created. Keys of interrupted attempts are recognised by their id, because
 // the server numbers keys in the order of their creation.
 
-// setKeys stores the keys of the account if the stored key is one of them.
-func (e *external) setKeys(keys []terdut.KeyInfo) {
-	e.keys = nil
-	if slices.ContainsFunc(keys, func(k terdut.KeyInfo) bool { return k.ID == e.cred.KeyID }) {
-		e.keys = keys
+// listKeys reads the keys of the account. It is not an error if the server cannot list keys: the
+// server has still accepted the key of the client.
+func (e *external) listKeys(ctx context.Context, cl *terdut.Client) (err error) {
+	e.keys, err = cl.ServiceAccountKeys(ctx, e.cred.ServiceAccountID)
+	if e.keysHidden = terdut.IsUnsupported(err); e.keysHidden {
+		return nil
 	}
+	return err
 }
 
-// created reports whether this object has created a key: the current one, the previous one, or one
+// currentKeyListed reports whether the list of keys has the stored one. Otherwise the list does not
+// prove that other keys can be revoked, or are gone.
+func (e *external) currentKeyListed() bool {
+	return slices.Contains(e.keys, terdut.KeyInfo{ID: e.cred.KeyID})
+}
+
+// ownsKey reports whether this object has created a key: the current one, the previous one, or one
 // of an interrupted attempt.
-func (e *external) created(id int64) bool {
+func (e *external) ownsKey(id int64) bool {
 	c := e.cred
 	if id == c.KeyID || id == c.RetiredKeyID {
 		return true
@@ -31,14 +39,14 @@ func (e *external) created(id int64) bool {
 	return c.CreatingKey && id > c.LastKeyID && (c.KeyID <= c.LastKeyID || id < c.KeyID)
 }
 
-// unused returns the keys that this object has created and does not use.
-func (e *external) unused() []int64 {
+// unusedKeys returns the keys that this object has created and does not use.
+func (e *external) unusedKeys() []int64 {
 	var ids []int64
 	if e.keysHidden && e.cred.RetiredKeyID != 0 {
 		ids = append(ids, e.cred.RetiredKeyID)
 	}
 	for _, k := range e.keys {
-		if k.ID != e.cred.KeyID && e.created(k.ID) {
+		if k.ID != e.cred.KeyID && e.ownsKey(k.ID) {
 			ids = append(ids, k.ID)
 		}
 	}
@@ -49,7 +57,7 @@ func (e *external) unused() []int64 {
 func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	cl := e.server.WithToken(e.cred.Token)
 	if e.cred.Trigger != trigger(mg) {
-		if e.keys != nil {
+		if e.currentKeyListed() {
 			// Keys that others create from now on must not count as results of an interrupted
 			// attempt.
 			if err := e.revoke(ctx, mg, cl); err != nil {
@@ -61,11 +69,9 @@ func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 			return err
 		}
 		cl = e.server.WithToken(e.cred.Token)
-		keys, err := cl.ServiceAccountKeys(ctx, e.cred.ServiceAccountID)
-		if e.keysHidden = terdut.IsUnsupported(err); err != nil && !e.keysHidden {
+		if err := e.listKeys(ctx, cl); err != nil {
 			return err
 		}
-		e.setKeys(keys)
 	}
 	return e.revoke(ctx, mg, cl)
 }
@@ -83,14 +89,13 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 	}
 	first := !c.CreatingKey
 	if first {
-		keys, err := cl.ServiceAccountKeys(ctx, c.ServiceAccountID)
-		if err != nil && !terdut.IsUnsupported(err) {
+		if err := e.listKeys(ctx, cl); err != nil {
 			return err
 		}
 		// If the server cannot list keys, those of interrupted attempts remain. No client has ever
 		// received them.
-		c.CreatingKey, c.LastKeyID = err == nil, 0
-		for _, k := range keys {
+		c.CreatingKey, c.LastKeyID = !e.keysHidden, 0
+		for _, k := range e.keys {
 			c.LastKeyID = max(c.LastKeyID, k.ID)
 		}
 		if err := e.store.Save(ctx, c); err != nil {
@@ -117,11 +122,8 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 // successful, there are no keys of interrupted attempts.
 func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey, first bool) error {
 	c := e.cred
-	if c.ServiceAccountID == account && c.KeyID != k.ID {
-		c.RetiredKeyID = c.KeyID
-	}
-	c.ServiceAccountID, c.KeyID, c.Token, c.Trigger = account, k.ID, k.Key, trigger(mg)
-	c.AdminToken, c.FailedAttempt, c.Pending, c.CABundle = "", "", "", e.caBundle
+	c.SetKey(account, k, trigger(mg))
+	c.AdminToken, c.FailedAttempt, c.CreatingAccount, c.CABundle = "", "", false, e.caBundle
 	c.CreatingKey = c.CreatingKey && !first
 	return e.store.SaveKey(ctx, c)
 }
@@ -129,7 +131,10 @@ func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account
 // revoke revokes the unused keys of this object. They stay in the credential until the next
 // reconcile has verified that they are gone.
 func (e *external) revoke(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
-	c, unused := e.cred, e.unused()
+	c, unused := e.cred, e.unusedKeys()
+	if !e.keysHidden && !e.currentKeyListed() {
+		unused = nil
+	}
 	for _, id := range unused {
 		if err := cl.DeleteServiceAccountKey(ctx, c.ServiceAccountID, id); err != nil && !terdut.IsNotFound(err) {
 			return err
@@ -139,7 +144,7 @@ func (e *external) revoke(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdu
 	previous := *c
 	if e.keysHidden {
 		c.RetiredKeyID = 0 // Keys of interrupted attempts are revoked when the server can list keys.
-	} else if e.keys != nil && len(unused) == 0 {
+	} else if e.currentKeyListed() && len(unused) == 0 {
 		c.RetiredKeyID, c.CreatingKey, c.LastKeyID = 0, false, 0
 	}
 	c.FailedAttempt, c.CABundle = "", e.caBundle

@@ -9,10 +9,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -20,8 +18,8 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
@@ -79,14 +77,7 @@ type Kind[T setup.Object] struct {
 // Setup starts the controller of a kind. Its objects are reconciled again when their Team, its API
 // key or another object of the Team changes.
 func Setup[T setup.Object](mgr ctrl.Manager, o setup.Options, k Kind[T], watches ...func(*builder.Builder)) error {
-	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(managed.ControllerName(k.GVK.GroupKind().String())))
-	return start(mgr, o, k, NewConnector(o, mgr.GetClient(), recorder, k), watches...)
-}
-
-func start[T setup.Object](mgr ctrl.Manager, o setup.Options, k Kind[T], c managed.TypedExternalConnector[T], watches ...func(*builder.Builder)) error {
-	kube := mgr.GetClient()
-	return setup.Managed(mgr, o, setup.Kind[T]{GVK: k.GVK, Object: k.Object, List: k.NewList(), Connector: c},
-		append(watches, watchTeams(kube, k.NewList), watchSiblings(kube, k.Object, k.NewList), setup.WatchSecrets(ofCredential(kube, o.Credentials, k.NewList)))...)
+	return setup.Managed(mgr, o, k.Managed(mgr, o), append(watches, k.watches(mgr.GetClient(), o.Credentials))...)
 }
 
 // A Connector connects the objects of a kind to the team that they belong to.
@@ -96,28 +87,26 @@ type Connector[T setup.Object] struct {
 	// Kube reads Secrets from the API server, not from a cache.
 	Kube client.Client
 
-	kind    Kind[T]
-	teams   *teams
-	creates identity.Creates
+	kind        Kind[T]
+	credentials *credential.Store
+	clients     *connect.Terdut
+	creates     identity.Creates
 }
 
-// NewConnector returns the Connector of a kind.
-func NewConnector[T setup.Object](o setup.Options, kube client.Client, r event.Recorder, k Kind[T]) *Connector[T] {
-	return &Connector[T]{
-		Reporter: report.New(o, k.GVK.Kind, k.Condition, r), Kube: kube, kind: k,
-		teams: &teams{kube: kube, credentials: o.Credentials, clients: o.Terdut},
-	}
+// Managed returns how the objects of the kind are reconciled.
+func (k Kind[T]) Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[T] {
+	c := &Connector[T]{Reporter: report.New(mgr, o, k.GVK, k.Condition), Kube: mgr.GetClient(), kind: k, credentials: o.Credentials, clients: o.Terdut}
+	return setup.Kind[T]{GVK: k.GVK, Object: k.Object, List: k.NewList(), Connector: c}
 }
 
 // Connect implements managed.TypedExternalConnector.
 func (c *Connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
-	t, err := c.teams.of(ctx, mg)
+	t, err := c.teamOf(ctx, mg)
 	if w := (*waitError)(nil); errors.As(err, &w) {
 		return &external[T]{Connector: c, wait: w}, nil
 	}
 	if err != nil {
-		setup.Mark(mg, setup.Condition(c.Condition, corev1.ConditionUnknown, connect.ReasonOf(err, v1alpha1.ReasonFailed), err.Error()))
-		return nil, err
+		return nil, c.Fail(mg, err)
 	}
 	return &external[T]{Connector: c, team: t, items: c.kind.Items(c, t, mg)}, nil
 }

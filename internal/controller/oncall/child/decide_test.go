@@ -45,12 +45,12 @@ func TestDecide(t *testing.T) {
 	item := func(id int64, name string) Item {
 		return Item{ID: id, Name: name, Detail: "critical", Values: []string{name}}
 	}
-	own := &record{Child: "uid", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
-	earlier := &record{Child: "uid", Team: "team", Incarnation: "earlier", Name: "watchdog", Detail: "critical"}
+	own := &binding{Child: "uid", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
+	earlier := &binding{Child: "uid", Team: "team", Incarnation: "earlier", Name: "watchdog", Detail: "critical"}
 	stop := report.Stopped(v1alpha1.ReasonWebhookSecretLost, "lost")
 	cases := map[string]struct {
 		id      string
-		record  *record
+		binding *binding
 		items   []Item
 		others  []sibling
 		check   checked
@@ -62,28 +62,27 @@ func TestDecide(t *testing.T) {
 		reason  xpv2.ConditionReason
 	}{
 		"New":             {want: "create"},
-		"UpToDate":        {id: "7", record: own, items: []Item{item(7, "watchdog")}, want: "watchdog"},
-		"Created":         {record: own, items: []Item{item(7, "watchdog")}, want: "watchdog save"},
-		"CreateLost":      {record: own, want: "create"},
-		"ChangedByHand":   {id: "7", record: own, items: []Item{item(7, "x")}, want: "x update save"},
-		"DeletedByHand":   {id: "7", record: own, want: "create"},
+		"UpToDate":        {id: "7", binding: own, items: []Item{item(7, "watchdog")}, want: "watchdog"},
+		"Created":         {binding: own, items: []Item{item(7, "watchdog")}, want: "watchdog save"},
+		"CreateLost":      {binding: own, want: "create"},
+		"ChangedByHand":   {id: "7", binding: own, items: []Item{item(7, "x")}, want: "x update save"},
+		"DeletedByHand":   {id: "7", binding: own, want: "create"},
 		"HandedOver":      {id: "7", items: []Item{item(7, "watchdog")}, want: "watchdog save"},
-		"Replaced":        {id: "7", record: own, items: []Item{item(7, "watchdog")}, check: checked{replace: true}, want: "watchdog create"},
-		"CheckFails":      {id: "7", record: own, items: []Item{item(7, "watchdog")}, check: checked{err: stop}, reason: v1alpha1.ReasonWebhookSecretLost},
+		"Replaced":        {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{replace: true}, want: "watchdog create"},
+		"CheckFails":      {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: stop}, reason: v1alpha1.ReasonWebhookSecretLost},
 		"NameTaken":       {items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
 		"NotAnID":         {id: "x", reason: v1alpha1.ReasonExternalNameInvalid},
-		"Ambiguous":       {record: own, items: []Item{item(7, "watchdog"), item(8, "watchdog")}, reason: v1alpha1.ReasonConflict},
+		"Ambiguous":       {binding: own, items: []Item{item(7, "watchdog"), item(8, "watchdog")}, reason: v1alpha1.ReasonConflict},
 		"Copied":          {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, reason: v1alpha1.ReasonConflict},
-		"OtherTeam":       {id: "7", record: earlier, items: []Item{item(7, "x")}, want: "create"},
-		"OtherTeamTaken":  {id: "7", record: earlier, items: []Item{item(7, "x"), item(8, "watchdog")}, want: "forget"},
-		"TeamGone":        {id: "7", record: own, gone: true, reason: v1alpha1.ReasonWaitingForTeam},
-		"Leaving":         {id: "7", record: own, items: []Item{item(7, "watchdog")}, leaving: true, want: "watchdog forget"},
-		"Deleted":         {id: "7", record: own, items: []Item{item(7, "watchdog")}, deleted: true, want: "watchdog"},
+		"OtherTeam":       {id: "7", binding: earlier, items: []Item{item(7, "x")}, want: "create"},
+		"OtherTeamTaken":  {id: "7", binding: earlier, items: []Item{item(7, "x"), item(8, "watchdog")}, want: "forget"},
+		"TeamGone":        {id: "7", binding: own, gone: true, reason: v1alpha1.ReasonWaitingForTeam},
+		"Leaving":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, leaving: true, want: "watchdog forget"},
+		"Deleted":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, deleted: true, want: "watchdog"},
 		"DeletedCopy":     {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, deleted: true},
-		"DeletedOther":    {id: "7", record: earlier, items: []Item{item(7, "x")}, deleted: true},
-		"DeletedOthers":   {id: "7", record: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, deleted: true},
-		"OtherTeamOthers": {id: "7", record: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, want: "forget"},
-		"SingleEarlier":   {single: true, record: &record{Child: "uid", Team: "team", Incarnation: "now"}, items: []Item{item(1, "watchdog")}, want: "watchdog save"},
+		"DeletedOther":    {id: "7", binding: earlier, items: []Item{item(7, "x")}, deleted: true},
+		"DeletedOthers":   {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, deleted: true},
+		"OtherTeamOthers": {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, want: "forget"},
 		"SingleTaken":     {single: true, items: []Item{item(1, "x")}, reason: v1alpha1.ReasonConflict},
 		"SingleEqual":     {single: true, items: []Item{item(1, "watchdog")}, want: "watchdog save"},
 		"SingleOfYounger": {single: true, items: []Item{item(1, "x")}, others: []sibling{{id: 1}}, want: "create"},
@@ -97,12 +96,12 @@ func TestDecide(t *testing.T) {
 				now := metav1.Now()
 				mg.DeletionTimestamp = &now
 			}
-			if tc.record != nil {
-				b, err := json.Marshal(tc.record)
+			if tc.binding != nil {
+				b, err := json.Marshal(tc.binding)
 				if err != nil {
 					t.Fatal(err)
 				}
-				meta.AddAnnotations(mg, map[string]string{annotationRecord: string(b)})
+				meta.AddAnnotations(mg, map[string]string{annotationBinding: string(b)})
 			}
 			e := &external[*v1alpha1.DeadmanSwitch]{
 				Connector: &Connector[*v1alpha1.DeadmanSwitch]{kind: Kind[*v1alpha1.DeadmanSwitch]{Noun: "switch", Single: tc.single}},

@@ -38,8 +38,8 @@ type facts struct {
 	siblings []sibling
 }
 
-// others reports whether an item belongs to another object.
-func (f facts) others(i Item) bool {
+// ownedBySibling reports whether an item belongs to another object.
+func (f facts) ownedBySibling(i Item) bool {
 	return slices.ContainsFunc(f.siblings, func(s sibling) bool { return s.id == i.ID })
 }
 
@@ -52,9 +52,9 @@ type plan struct {
 	create bool
 	// update the item.
 	update bool
-	// save the record and the external name.
+	// save the binding and the external name.
 	save bool
-	// forget the own item: delete it, and remove the record and the external name.
+	// forget the own item: delete it, and remove the binding and the external name.
 	forget bool
 }
 
@@ -75,12 +75,11 @@ func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
 // decide returns the plan for an object, or a StopError if a user must act first.
 func (e *external[T]) decide(mg T, f facts) (plan, error) {
 	ref, invalid := referenceOf(mg, e.team)
-	if e.kind.Single && ref.ID == 0 && (ref.Unfinished == nil || ref.Unfinished.Name == "") {
-		// An equal policy on the server belongs to this object without a write. It can also result
-		// from an interrupted create of an earlier version, which stored no record.
+	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
+		// An equal policy on the server belongs to this object without a write.
 		ref.Unfinished = &f.want
 	}
-	own, ambiguous := ref.Find(f.items, f.others)
+	own, ambiguous := ref.Find(f.items, f.ownedBySibling)
 	// A user may have copied the annotations of another object. Then the item belongs to the older
 	// one.
 	owner := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older && own != nil && s.id == own.ID })
@@ -121,9 +120,9 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 		}
 		return p, nil
 	}
-	r := recordOf(mg)
-	p.update = !r.upToDate(p.want, *own)
-	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(r, r.after(mg, e.team, p.want, *own))
+	b := bindingOf(mg)
+	p.update = !b.upToDate(p.want, *own)
+	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
 	return p, nil
 }
 
@@ -131,7 +130,7 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 func (e *external[T]) conflict(f facts) error {
 	for _, i := range f.items {
 		switch {
-		case e.kind.Single && !f.others(i):
+		case e.kind.Single && !f.ownedBySibling(i):
 			return report.Stopped(v1alpha1.ReasonConflict,
 				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s", i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
 		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
@@ -148,8 +147,8 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 			return e.Wait(mg, v1alpha1.ReasonWaitingForTeam, w.message), nil
 		}
 		if created(mg) {
-			// The team was deleted with everything in it, or released.
-			e.Release(mg, w)
+			// The team was deleted with everything in it, or orphaned.
+			e.Orphaned(mg, w)
 		}
 		return report.Absent, nil
 	}
@@ -197,8 +196,8 @@ func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreatio
 	return managed.ExternalCreation{}, e.Fail(mg, e.create(ctx, mg))
 }
 
-// create stores a record of the wanted item and then creates it. After an interruption, the next
-// reconcile finds the item with this record.
+// create stores a binding of the wanted item and then creates it. After an interruption, the next
+// reconcile finds the item with this binding.
 func (e *external[T]) create(ctx context.Context, mg T) error {
 	end, ok := e.creates.Start(fmt.Sprintf("%s/%s", e.team.Object.GetUID(), identity.Folded(e.plan.want.Name)))
 	if !ok {
@@ -223,10 +222,10 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 	if err := e.delete(ctx, p.own); err != nil {
 		return err
 	}
-	r := newRecord(mg, e.team, p.want)
-	first := meta.GetExternalName(mg) != "" || !reflect.DeepEqual(r, recordOf(mg))
+	b := newBinding(mg, e.team, p.want)
+	first := meta.GetExternalName(mg) != "" || !reflect.DeepEqual(b, bindingOf(mg))
 	if first {
-		if err := save(ctx, e.Kube, mg, r, ""); err != nil {
+		if err := save(ctx, e.Kube, mg, b, ""); err != nil {
 			return err
 		}
 	}
@@ -234,12 +233,12 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 	if err != nil {
 		if first && i.ID == 0 && !terdut.IsUncertain(err) {
 			// The server did not create it, so an item that appears later has another owner. If the
-			// record cannot be removed, the object takes such an item over.
+			// binding cannot be removed, the object takes such an item over.
 			_ = save(ctx, e.Kube, mg, nil, "")
 		}
 		return err
 	}
-	if n := r.after(mg, e.team, p.want, i); !reflect.DeepEqual(r, n) {
+	if n := b.updated(mg, e.team, p.want, i); !reflect.DeepEqual(b, n) {
 		_ = save(ctx, e.Kube, mg, n, "") // If this fails, the next reconcile sends the same values again.
 	}
 	meta.SetExternalName(mg, fmt.Sprint(i.ID))
@@ -275,8 +274,8 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 		e.items.Observed(*p.own)
 	}
 	e.Available(mg, v1alpha1.ReasonInSync, "")
-	r := recordOf(mg)
-	if n := r.after(mg, e.team, p.want, *p.own); p.save || !reflect.DeepEqual(r, n) {
+	b := bindingOf(mg)
+	if n := b.updated(mg, e.team, p.want, *p.own); p.save || !reflect.DeepEqual(b, n) {
 		return save(ctx, e.Kube, mg, n, fmt.Sprint(p.own.ID))
 	}
 	return nil

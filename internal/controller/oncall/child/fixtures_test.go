@@ -23,8 +23,8 @@ type world struct {
 	*oncalltest.World
 
 	admin *terdut.Client
-	// births counts the teams that were created on the server.
-	births int
+	// incarnations counts the teams that were created on the server.
+	incarnations int
 }
 
 // newWorld has the users alice and bob, and the Team "ops" with its own key.
@@ -82,8 +82,8 @@ func (w *world) createServerTeam(o *v1alpha1.Team, serverID string) int64 {
 	}
 	c.Endpoint, c.Server, c.TeamID, c.TeamName = w.admin.Endpoint(), serverID, account.TeamID, o.Name
 	c.ServiceAccountID, c.KeyID, c.Token = account.ID, account.Key.ID, account.Key.Key
-	w.births++
-	c.Incarnation = fmt.Sprintf("birth %d", w.births)
+	w.incarnations++
+	c.Incarnation = fmt.Sprintf("incarnation %d", w.incarnations)
 	if err := w.Options.Credentials.Save(ctx, c); err != nil {
 		w.T.Fatal(err)
 	}

@@ -36,7 +36,6 @@ func TestDisallowedNamespaceStopsWrites(t *testing.T) {
 			},
 			config: credential.Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"},
 		},
-		"Earlier": {team: func(*v1alpha1.Team) {}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)

@@ -8,7 +8,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// released returns how many objects of a kind were released, from the metric.
+// orphaned returns how many objects of a kind were released, from the metric.
 func released(t *testing.T, kind string) float64 {
 	t.Helper()
 	families, err := metrics.Registry.Gather()
@@ -25,7 +25,7 @@ func released(t *testing.T, kind string) float64 {
 	return 0
 }
 
-// TestChildOrphaned verifies that an object which is released because its Team is gone is
+// TestChildOrphaned verifies that an object which is orphaned because its Team is gone is
 // counted in a metric and reported in an event.
 func TestChildOrphaned(t *testing.T) {
 	forEachKind(t, func(t *testing.T, o setup.Object) {

@@ -1,14 +1,11 @@
 package child_test
 
 import (
-	"fmt"
 	"net/http"
 	"sync"
 	"testing"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -268,37 +265,4 @@ func TestTeamGone(t *testing.T) {
 		w.reconcileAll(o)
 		w.expectDeleted(o)
 	})
-}
-
-// TestEarlierRecord verifies that items still belong to their objects if an earlier version of the
-// provider wrote the record.
-func TestEarlierRecord(t *testing.T) {
-	w := newWorld(t)
-	objects := children()
-	w.Create(asObjects(objects)...)
-	w.reconcileAll(objects...)
-	for _, o := range objects {
-		w.Load(o)
-		name, detail := o.GetName(), "alertname=Watchdog,cluster=prod 1m30s critical"
-		switch o.(type) {
-		case *v1alpha1.EscalationPolicy:
-			name, detail = "", ""
-		case *v1alpha1.Integration:
-			detail = "alertmanager"
-		}
-		meta.AddAnnotations(o, map[string]string{"oncall.terdut.ryuvia.com/created": fmt.Sprintf(
-			`{"child":%q,"team":"uid of Team ops","era":"the first/1","made":"birth 1","replaces":"9","name":%q,"detail":%q}`, o.GetUID(), name, detail)})
-		if err := w.Kube.Update(t.Context(), o); err != nil {
-			t.Fatal(err)
-		}
-	}
-	was := w.State()
-	w.reconcileAll(objects...)
-	for _, o := range objects {
-		w.expectReason(o, xpv2.ReasonAvailable)
-	}
-	if diff := cmp.Diff(was, w.State()); diff != "" {
-		t.Errorf("the server has changed: -before, +after:\n%s", diff)
-	}
-	w.ExpectNoWrites(3, asObjects(objects)...)
 }

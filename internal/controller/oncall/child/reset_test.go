@@ -130,7 +130,7 @@ func TestResetStaleCache(t *testing.T) {
 	w.reconcileAll(o)
 	w.expectReason(o, xpv2.ReasonAvailable)
 
-	e, err := deadmanswitch.NewConnector(w.Options, w.Client, w.Events).Connect(t.Context(), stale)
+	e, err := deadmanswitch.Kind.Managed(w.Manager, w.Options).Connector.Connect(t.Context(), stale)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,13 +39,13 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// A looker reports which objects a controller observes, and always finds them up to date.
-type looker struct{ looked chan string }
+// A observer reports which objects a controller observes, and always finds them up to date.
+type observer struct{ observed chan string }
 
-func (l *looker) Connect(context.Context, *v1alpha1.EscalationPolicy) (managed.TypedExternalClient[*v1alpha1.EscalationPolicy], error) {
+func (l *observer) Connect(context.Context, *v1alpha1.EscalationPolicy) (managed.TypedExternalClient[*v1alpha1.EscalationPolicy], error) {
 	return managed.TypedExternalClientFns[*v1alpha1.EscalationPolicy]{
 		ObserveFn: func(_ context.Context, mg *v1alpha1.EscalationPolicy) (managed.ExternalObservation, error) {
-			l.looked <- mg.GetName()
+			l.observed <- mg.GetName()
 			return report.UpToDate, nil
 		},
 		DisconnectFn: func(context.Context) error { return nil },
@@ -53,12 +53,12 @@ func (l *looker) Connect(context.Context, *v1alpha1.EscalationPolicy) (managed.T
 }
 
 // next waits until an object is observed.
-func (l *looker) next(t *testing.T, name string) {
+func (l *observer) next(t *testing.T, name string) {
 	t.Helper()
 	timeout := time.After(30 * time.Second)
 	for {
 		select {
-		case got := <-l.looked:
+		case got := <-l.observed:
 			if got == name {
 				return
 			}
@@ -87,7 +87,7 @@ func (i *informer) AddEventHandlerWithOptions(h toolscache.ResourceEventHandler,
 	return i.FakeInformer.AddEventHandlerWithOptions(h, o)
 }
 
-func (i *informer) tell(f func(toolscache.ResourceEventHandler)) {
+func (i *informer) notify(f func(toolscache.ResourceEventHandler)) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	for _, h := range i.handlers {
@@ -103,31 +103,31 @@ func TestSiblingChangeTriggersReconcile(t *testing.T) {
 		o.Spec.ForProvider.TeamRef = &v1alpha1.TeamReference{Name: team}
 		return o
 	}
-	l := &looker{looked: make(chan string)}
+	l := &observer{observed: make(chan string)}
 	first := policy("first", "other", 1)
 	policies := run(t, l, first, policy("has", "ops", 2), policy("waits", "ops", 1))
 	// The controller ignores events before it has started all its watches.
 	end := time.Now().Add(30 * time.Second)
 	for started := false; !started && time.Now().Before(end); {
-		policies.tell(func(h toolscache.ResourceEventHandler) { h.OnAdd(first, false) })
+		policies.notify(func(h toolscache.ResourceEventHandler) { h.OnAdd(first, false) })
 		select {
-		case <-l.looked:
+		case <-l.observed:
 			started = true
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
 
-	policies.tell(func(h toolscache.ResourceEventHandler) { h.OnUpdate(policy("has", "ops", 1), policy("has", "ops", 2)) })
+	policies.notify(func(h toolscache.ResourceEventHandler) { h.OnUpdate(policy("has", "ops", 1), policy("has", "ops", 2)) })
 	l.next(t, "waits")
-	policies.tell(func(h toolscache.ResourceEventHandler) { h.OnUpdate(policy("has", "ops", 2), policy("has", "dev", 3)) })
+	policies.notify(func(h toolscache.ResourceEventHandler) { h.OnUpdate(policy("has", "ops", 2), policy("has", "dev", 3)) })
 	l.next(t, "waits")
-	policies.tell(func(h toolscache.ResourceEventHandler) { h.OnDelete(policy("has", "ops", 2)) })
+	policies.notify(func(h toolscache.ResourceEventHandler) { h.OnDelete(policy("has", "ops", 2)) })
 	l.next(t, "waits")
 }
 
 // run starts a controller of EscalationPolicies in a cluster with these objects. The returned
 // informer is its only source of events.
-func run(t *testing.T, l *looker, objects ...client.Object) *informer {
+func run(t *testing.T, l *observer, objects ...client.Object) *informer {
 	t.Helper()
 	s := runtime.NewScheme()
 	mapper := meta.NewDefaultRESTMapper(nil)
@@ -164,7 +164,9 @@ func run(t *testing.T, l *looker, objects ...client.Object) *informer {
 		GVK: v1alpha1.EscalationPolicyGroupVersionKind, Object: &v1alpha1.EscalationPolicy{},
 		NewList: func() resource.ManagedList { return &v1alpha1.EscalationPolicyList{} },
 	}
-	if err := start(mgr, o, kind, l); err != nil {
+	m := kind.Managed(mgr, o)
+	m.Connector = l
+	if err := setup.Managed(mgr, o, m, kind.watches(kube, o.Credentials)); err != nil {
 		t.Fatal(err)
 	}
 	ended := make(chan error)
@@ -172,7 +174,7 @@ func run(t *testing.T, l *looker, objects ...client.Object) *informer {
 	t.Cleanup(func() {
 		for {
 			select {
-			case <-l.looked:
+			case <-l.observed:
 			case err := <-ended:
 				if err != nil {
 					t.Errorf("the manager ended: %v", err)

@@ -138,12 +138,12 @@ func TestSpellingInterrupted(t *testing.T) {
 	}
 }
 
-// recordName changes the name in the record of an object.
+// recordName changes the name in the binding of an object.
 func (w *world) recordName(o setup.Object, name string) {
 	w.T.Helper()
 	w.Load(o)
 	r := map[string]any{}
-	if err := json.Unmarshal([]byte(o.GetAnnotations()["oncall.terdut.ryuvia.com/created"]), &r); err != nil {
+	if err := json.Unmarshal([]byte(o.GetAnnotations()["oncall.terdut.ryuvia.com/binding"]), &r); err != nil {
 		w.T.Fatal(err)
 	}
 	r["name"] = name
@@ -151,7 +151,7 @@ func (w *world) recordName(o setup.Object, name string) {
 	if err != nil {
 		w.T.Fatal(err)
 	}
-	meta.AddAnnotations(o, map[string]string{"oncall.terdut.ryuvia.com/created": string(b)})
+	meta.AddAnnotations(o, map[string]string{"oncall.terdut.ryuvia.com/binding": string(b)})
 	if err := w.Kube.Update(w.T.Context(), o); err != nil {
 		w.T.Fatal(err)
 	}

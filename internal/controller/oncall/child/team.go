@@ -1,19 +1,19 @@
 package child
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
@@ -53,26 +53,19 @@ func (e *waitError) Error() string { return e.message }
 
 func wait(format string, args ...any) error { return &waitError{message: fmt.Sprintf(format, args...)} }
 
-// teams finds the Teams of objects.
-type teams struct {
-	kube        client.Reader
-	credentials *credential.Store
-	clients     *connect.Terdut
-}
-
-// of returns the team of an object, or a waitError. If the spec now refers to another Team, of
+// teamOf returns the team of an object, or a waitError. If the spec now refers to another Team, it
 // returns the previous one until the item there is deleted. Endpoint, id and API key are from the
 // Secret in the provider's namespace, never from a spec or a status.
-func (t *teams) of(ctx context.Context, mg setup.Object) (*Team, error) {
-	r := recordOf(mg)
+func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, error) {
+	b := bindingOf(mg)
 	var origin *v1alpha1.Team
-	if r != nil {
+	if b != nil {
 		// The Team that the item was created in.
 		l := &v1alpha1.TeamList{}
-		if err := t.kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
+		if err := c.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
 			return nil, fmt.Errorf("cannot list Teams: %w", err)
 		}
-		if i := slices.IndexFunc(l.Items, func(o v1alpha1.Team) bool { return o.GetUID() == r.Team }); i >= 0 {
+		if i := slices.IndexFunc(l.Items, func(o v1alpha1.Team) bool { return o.GetUID() == b.Team }); i >= 0 {
 			origin = &l.Items[i]
 		}
 	}
@@ -81,16 +74,16 @@ func (t *teams) of(ctx context.Context, mg setup.Object) (*Team, error) {
 	case deleted && !created(mg):
 		return nil, wait("nothing was created")
 	case deleted && origin != nil:
-		return t.open(ctx, origin)
+		return c.open(ctx, origin)
 	}
-	current, err := t.resolve(ctx, mg)
+	current, err := c.resolve(ctx, mg)
 	switch {
 	case err != nil:
 		return nil, err
 	case deleted:
-		return t.open(ctx, current)
-	case origin != nil && origin.GetUID() != current.GetUID() && mayDelete(mg):
-		team, err := t.open(ctx, origin)
+		return c.open(ctx, current)
+	case origin != nil && origin.GetUID() != current.GetUID() && managed.NewManagementPoliciesResolver(true, mg.GetManagementPolicies()).ShouldDelete():
+		team, err := c.open(ctx, origin)
 		if err == nil {
 			team.leaving = true
 		}
@@ -98,52 +91,42 @@ func (t *teams) of(ctx context.Context, mg setup.Object) (*Team, error) {
 	case meta.WasDeleted(current):
 		return nil, wait("Team %q is being deleted", current.Name)
 	}
-	team, err := t.open(ctx, current)
+	team, err := c.open(ctx, current)
 	if err != nil {
 		return nil, err
 	}
-	return team, t.allowed(ctx, team)
+	return team, c.checkAllowed(ctx, team)
 }
 
 // open returns a Team with a client, or a waitError if it has no API key.
-func (t *teams) open(ctx context.Context, o *v1alpha1.Team) (*Team, error) {
-	c, err := t.credentials.Team(ctx, o)
+func (c *Connector[T]) open(ctx context.Context, o *v1alpha1.Team) (*Team, error) {
+	cred, err := c.credentials.Team(ctx, o)
 	if err != nil {
 		return nil, connect.WithReason(err, connect.ReasonOf(err, v1alpha1.ReasonConfigNotReady))
 	}
-	if !c.Complete() || c.TeamID == 0 {
+	if !cred.Complete() || cred.TeamID == 0 {
 		return nil, wait("waiting for the API key of Team %q", o.Name)
 	}
-	cl, err := t.clients.For(c)
+	cl, err := c.clients.For(cred)
 	if err != nil {
 		return nil, err
 	}
-	return &Team{Object: o, ID: c.TeamID, Client: cl, incarnation: c.Incarnation, config: c.Config}, nil
+	return &Team{Object: o, ID: cred.TeamID, Client: cl, incarnation: cred.Incarnation, config: cred.Config}, nil
 }
 
-// allowed returns a waitError if the provider config no longer allows the namespace of a Team. The
+// checkAllowed returns a waitError if the provider config no longer allows the namespace of a Team. The
 // status of the Team may not show this, because the Team can be paused or refer to another config
 // now.
-func (t *teams) allowed(ctx context.Context, team *Team) error {
+func (c *Connector[T]) checkAllowed(ctx context.Context, team *Team) error {
 	kind, n := team.config.Kind, types.NamespacedName{Namespace: team.config.Namespace, Name: team.config.Name}
-	if kind == "" {
-		// Earlier versions did not store it.
-		var ok bool
-		if kind, n, ok = connect.ConfigRef(team.Object); !ok {
-			return nil
-		}
-	}
 	var pc resource.ProviderConfig = &v1alpha1.ProviderConfig{}
 	if kind == connect.KindClusterProviderConfig {
 		pc = &v1alpha1.ClusterProviderConfig{}
 	}
-	if err := t.kube.Get(ctx, n, pc); err != nil {
-		if kerrors.IsNotFound(err) {
-			return nil
-		}
-		return fmt.Errorf("cannot get %s %q: %w", kind, n, err)
+	if err := c.Kube.Get(ctx, n, pc); err != nil {
+		return client.IgnoreNotFound(err)
 	}
-	denied, err := consent.Denied(ctx, t.kube, pc, team.Object.Namespace)
+	denied, err := consent.Denied(ctx, c.Kube, pc, team.Object.Namespace)
 	if err == nil && denied != "" {
 		err = wait("Team %q must not be changed: %s", team.Object.Name, denied)
 	}
@@ -151,11 +134,11 @@ func (t *teams) allowed(ctx context.Context, team *Team) error {
 }
 
 // resolve returns the Team that the spec refers to.
-func (t *teams) resolve(ctx context.Context, mg client.Object) (*v1alpha1.Team, error) {
+func (c *Connector[T]) resolve(ctx context.Context, mg client.Object) (*v1alpha1.Team, error) {
 	p, _ := index.TeamParametersOf(mg)
 	if p.TeamRef != nil {
 		team := &v1alpha1.Team{}
-		if err := t.kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.TeamRef.Name}, team); err != nil {
+		if err := c.Kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.TeamRef.Name}, team); err != nil {
 			if kerrors.IsNotFound(err) {
 				return nil, &waitError{message: fmt.Sprintf("Team %q does not exist", p.TeamRef.Name), absent: true}
 			}
@@ -164,7 +147,7 @@ func (t *teams) resolve(ctx context.Context, mg client.Object) (*v1alpha1.Team, 
 		return team, nil
 	}
 	l := &v1alpha1.TeamList{}
-	if err := t.kube.List(ctx, l, client.InNamespace(mg.GetNamespace()), client.MatchingLabels(p.TeamSelector.MatchLabels)); err != nil {
+	if err := c.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace()), client.MatchingLabels(p.TeamSelector.MatchLabels)); err != nil {
 		return nil, fmt.Errorf("cannot list Teams: %w", err)
 	}
 	selector := labels.FormatLabels(p.TeamSelector.MatchLabels)
@@ -180,12 +163,6 @@ func (t *teams) resolve(ctx context.Context, mg client.Object) (*v1alpha1.Team, 
 	}
 	slices.Sort(names)
 	return nil, wait("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
-}
-
-// mayDelete reports whether the management policies of an object allow the deletion of its item.
-func mayDelete(mg resource.Managed) bool {
-	p := mg.GetManagementPolicies()
-	return slices.Contains(p, xpv2.ManagementActionAll) || slices.Contains(p, xpv2.ManagementActionDelete)
 }
 
 // A sibling is another object of the same kind that refers to the same Team.
@@ -220,9 +197,5 @@ func (e *external[T]) siblingsOf(ctx context.Context, mg T) ([]sibling, error) {
 // older reports whether an object is older than another one. The uid decides between objects that
 // were created in the same second.
 func older(a, b client.Object) bool {
-	x, y := a.GetCreationTimestamp(), b.GetCreationTimestamp()
-	if x.Equal(&y) {
-		return strings.Compare(string(a.GetUID()), string(b.GetUID())) < 0
-	}
-	return x.Before(&y)
+	return cmp.Or(a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), cmp.Compare(a.GetUID(), b.GetUID())) < 0
 }

@@ -173,7 +173,7 @@ func TestKeyRevoked(t *testing.T) {
 		w.Remove(o)
 		w.reconcileIgnoringErrors(o)
 		if !w.Load(o) {
-			t.Fatal("the object was released")
+			t.Fatal("the object was orphaned")
 		}
 		if diff := same(was, w.serverItems()); diff != "" {
 			t.Errorf("-want, +got:\n%s", diff)

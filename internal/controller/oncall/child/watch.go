@@ -20,27 +20,33 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// watchTeams reconciles the objects of a kind when their Team changes.
-func watchTeams(kube client.Reader, list func() resource.ManagedList) func(*builder.Builder) {
+// watches reconciles an object when its Team or the API key of that Team changes, or when it may
+// wait for a sibling that is deleted or changes its spec.
+func (k Kind[T]) watches(kube client.Reader, credentials *credential.Store) func(*builder.Builder) {
+	ofTeam := func(ctx context.Context, team client.ObjectKey) (rs []reconcile.Request) {
+		for _, key := range []string{team.Name, index.AnyTeam} {
+			rs = append(rs, setup.ListKeys(ctx, kube, k.NewList(), client.InNamespace(team.Namespace), client.MatchingFields{index.ChildByTeam: key})...)
+		}
+		return rs
+	}
 	return func(b *builder.Builder) {
-		b.Watches(&v1alpha1.Team{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-			return of(ctx, kube, list, o.GetNamespace(), o.GetName())
+		b.Watches(&v1alpha1.Team{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, team client.Object) []reconcile.Request {
+			return ofTeam(ctx, client.ObjectKeyFromObject(team))
 		}))
-	}
-}
-
-// watchSiblings reconciles the objects of a kind that are not Ready when another object of their
-// Team is deleted or changes its spec. The name that they wait for can be free then.
-func watchSiblings(kube client.Reader, object client.Object, list func() resource.ManagedList) func(*builder.Builder) {
-	return func(b *builder.Builder) {
-		b.Watches(object, handler.EnqueueRequestsFromMapFunc(waiting(kube, list)), builder.WithPredicates(predicate.And(
+		b.WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []reconcile.Request {
+			if kind, team, ok := credentials.OwnerOfSecret(secret); ok && kind == v1alpha1.TeamKind {
+				return ofTeam(ctx, team)
+			}
+			return nil
+		}))
+		b.Watches(k.Object, handler.EnqueueRequestsFromMapFunc(waitingSiblings(kube, k.NewList)), builder.WithPredicates(
 			predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}, predicate.GenerationChangedPredicate{},
-		)))
+		))
 	}
 }
 
-// waiting returns the objects that watchSiblings reconciles for another one.
-func waiting(kube client.Reader, list func() resource.ManagedList) handler.MapFunc {
+// waitingSiblings returns the siblings of an object that are not Ready. They may wait for its name.
+func waitingSiblings(kube client.Reader, list func() resource.ManagedList) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		l := list()
 		if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace())); err != nil {
@@ -57,28 +63,4 @@ func waiting(kube client.Reader, list func() resource.ManagedList) handler.MapFu
 		}
 		return all
 	}
-}
-
-// ofCredential returns the objects that use the API key in a Secret.
-func ofCredential(kube client.Reader, credentials *credential.Store, list func() resource.ManagedList) handler.MapFunc {
-	return func(ctx context.Context, o client.Object) []reconcile.Request {
-		kind, n, ok := credentials.OwnerOfSecret(o)
-		if !ok || kind != v1alpha1.TeamKind {
-			return nil
-		}
-		return of(ctx, kube, list, n.Namespace, n.Name)
-	}
-}
-
-// of returns the objects of a kind that refer to a Team.
-func of(ctx context.Context, kube client.Reader, list func() resource.ManagedList, namespace, team string) []reconcile.Request {
-	var all []reconcile.Request
-	for _, key := range []string{team, index.AnyTeam} {
-		l := list()
-		if err := kube.List(ctx, l, client.InNamespace(namespace), client.MatchingFields{index.ChildByTeam: key}); err != nil {
-			return nil
-		}
-		all = append(all, setup.Keys(l.GetItems()...)...)
-	}
-	return all
 }

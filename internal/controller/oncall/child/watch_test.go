@@ -44,7 +44,7 @@ func TestWaiting(t *testing.T) {
 		"ByLabels": {o: policy("shop", "new", ""), want: []string{"goes", "other-team", "selects", "waits"}},
 	} {
 		var got []string
-		for _, r := range waiting(kube, list)(t.Context(), tc.o) {
+		for _, r := range waitingSiblings(kube, list)(t.Context(), tc.o) {
 			got = append(got, r.Name)
 		}
 		if slices.Sort(got); !slices.Equal(got, tc.want) {

@@ -7,11 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
@@ -19,7 +17,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-var kind = child.Kind[*v1alpha1.DeadmanSwitch]{
+// Kind describes DeadmanSwitches.
+var Kind = child.Kind[*v1alpha1.DeadmanSwitch]{
 	GVK:       v1alpha1.DeadmanSwitchGroupVersionKind,
 	Object:    &v1alpha1.DeadmanSwitch{},
 	NewList:   func() resource.ManagedList { return &v1alpha1.DeadmanSwitchList{} },
@@ -31,12 +30,7 @@ var kind = child.Kind[*v1alpha1.DeadmanSwitch]{
 }
 
 // Setup starts the controller of DeadmanSwitches.
-func Setup(mgr ctrl.Manager, o setup.Options) error { return child.Setup(mgr, o, kind) }
-
-// NewConnector returns the connector of DeadmanSwitches.
-func NewConnector(o setup.Options, kube client.Client, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.DeadmanSwitch] {
-	return child.NewConnector(o, kube, r, kind)
-}
+func Setup(mgr ctrl.Manager, o setup.Options) error { return child.Setup(mgr, o, Kind) }
 
 // switches implements child.Items.
 type switches struct {
@@ -62,10 +56,7 @@ func (s *switches) Want(context.Context) (child.Item, error) {
 	if err != nil {
 		return child.Item{}, fmt.Errorf("timeout %q is not a duration", p.Timeout)
 	}
-	s.want = terdut.DeadmanSwitchParameters{Matcher: p.Matcher, Timeout: terdut.Duration(d), Severity: p.Severity}
-	if p.Name != nil {
-		s.want.Name = *p.Name
-	}
+	s.want = terdut.DeadmanSwitchParameters{Name: ptr.Deref(p.Name, ""), Matcher: p.Matcher, Timeout: terdut.Duration(d), Severity: p.Severity}
 	return item(0, s.want), nil
 }
 

@@ -15,11 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
@@ -28,7 +25,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-var kind = child.Kind[*v1alpha1.EscalationPolicy]{
+// Kind describes EscalationPolicies.
+var Kind = child.Kind[*v1alpha1.EscalationPolicy]{
 	GVK:       v1alpha1.EscalationPolicyGroupVersionKind,
 	Object:    &v1alpha1.EscalationPolicy{},
 	NewList:   func() resource.ManagedList { return &v1alpha1.EscalationPolicyList{} },
@@ -41,12 +39,7 @@ var kind = child.Kind[*v1alpha1.EscalationPolicy]{
 }
 
 // Setup starts the controller of EscalationPolicies.
-func Setup(mgr ctrl.Manager, o setup.Options) error { return child.Setup(mgr, o, kind) }
-
-// NewConnector returns the connector of EscalationPolicies.
-func NewConnector(o setup.Options, kube client.Client, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.EscalationPolicy] {
-	return child.NewConnector(o, kube, r, kind)
-}
+func Setup(mgr ctrl.Manager, o setup.Options) error { return child.Setup(mgr, o, Kind) }
 
 // policies implements child.Items.
 type policies struct {
@@ -60,12 +53,12 @@ type policies struct {
 }
 
 func (p *policies) List(ctx context.Context) ([]child.Item, error) {
-	is, err := p.team.Client.EscalationPolicy(ctx, p.team.ID)
-	if err != nil || (len(is.Levels) == 0 && is.FallbackTopic == "") {
+	policy, err := p.team.Client.EscalationPolicy(ctx, p.team.ID)
+	if err != nil || (len(policy.Levels) == 0 && policy.FallbackTopic == "") {
 		return nil, err // A repeat count alone can be the default of the server.
 	}
-	p.levels = len(is.Levels)
-	return []child.Item{p.item(*is)}, nil
+	p.levels = len(policy.Levels)
+	return []child.Item{p.item(*policy)}, nil
 }
 
 func (p *policies) Want(ctx context.Context) (child.Item, error) {

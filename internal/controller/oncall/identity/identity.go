@@ -15,8 +15,15 @@ package identity
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
 
 // An Item on the server, or an item to create.
@@ -40,36 +47,38 @@ type Reference struct {
 	// TrustID is true if the ID still belongs to the same item. It is false after a reset of the
 	// server, which then uses the same ids again.
 	TrustID bool
-	// Unfinished is the item of a create whose result is not known, nil if there is none.
+	// Unfinished is the item of a create whose result is not known, or nil. If it is set, ID is 0.
 	Unfinished *Item
 }
 
 // Find returns the item of the managed resource, or nil. It returns an error if several items can
 // be the result of the unfinished create. It ignores items of other managed resources.
 func (r Reference) Find(items []Item, others func(Item) bool) (*Item, error) {
-	if r.Unfinished != nil {
-		created := slices.DeleteFunc(slices.Clone(items), func(i Item) bool {
-			return i.ID == r.ID || !SameName(r.Unfinished.Name, i.Name) || i.Detail != r.Unfinished.Detail || others(i)
-		})
-		switch len(created) {
-		case 0:
-		case 1:
-			return &created[0], nil
-		default:
-			ids := make([]int64, len(created))
-			for i := range created {
-				ids[i] = created[i].ID
-			}
-			slices.Sort(ids)
-			return nil, fmt.Errorf("the result of an interrupted create has one of the ids %v: delete all but one of them", ids)
+	var own *Item
+	var ids []int64
+	for _, i := range items {
+		created := r.Unfinished != nil && SameName(r.Unfinished.Name, i.Name) && i.Detail == r.Unfinished.Detail && !others(i)
+		stored := i.ID == r.ID && (r.TrustID || (SameName(r.Name, i.Name) && !others(i)))
+		if created || stored {
+			own, ids = &i, append(ids, i.ID)
 		}
 	}
-	for i := range items {
-		if items[i].ID == r.ID && (r.TrustID || (SameName(r.Name, items[i].Name) && !others(items[i]))) {
-			return &items[i], nil
-		}
+	if len(ids) > 1 {
+		slices.Sort(ids)
+		return nil, fmt.Errorf("the result of an interrupted create has one of the ids %v: delete all but one of them", ids)
 	}
-	return nil, nil
+	return own, nil
+}
+
+// ExternalID returns the id in the external name of an object, or 0 if there is none. It returns a
+// report.StopError if the external name is not an id.
+func ExternalID(o client.Object) (int64, error) {
+	name := meta.GetExternalName(o)
+	id, err := strconv.ParseInt(name, 10, 64)
+	if name != "" && (err != nil || id <= 0) {
+		return 0, report.Stopped(v1alpha1.ReasonExternalNameInvalid, "external name %q is not an id, which is a number", name)
+	}
+	return id, nil
 }
 
 // SameName reports whether a server can return one name after the provider has sent the other. Some

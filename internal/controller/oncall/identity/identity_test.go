@@ -7,7 +7,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 )
 
-// TestFind verifies which of the items on a server belongs to a claim.
+// TestFind verifies which of the items on a server belongs to a managed resource.
 func TestFind(t *testing.T) {
 	item := func(id int64, name string) identity.Item {
 		return identity.Item{ID: id, Name: name, Detail: "critical"}

@@ -14,8 +14,8 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -33,7 +33,8 @@ import (
 // reasonReplaced is the reason of the event for a webhook that no longer works.
 const reasonReplaced event.Reason = "WebhookReplaced"
 
-var kind = child.Kind[*v1alpha1.Integration]{
+// Kind describes Integrations.
+var Kind = child.Kind[*v1alpha1.Integration]{
 	GVK:       v1alpha1.IntegrationGroupVersionKind,
 	Object:    &v1alpha1.Integration{},
 	NewList:   func() resource.ManagedList { return &v1alpha1.IntegrationList{} },
@@ -46,23 +47,13 @@ var kind = child.Kind[*v1alpha1.Integration]{
 
 // Setup starts the controller of Integrations.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
-	return child.Setup(mgr, o, kind, setup.WatchSecrets(usersOf(mgr.GetClient())))
-}
-
-// NewConnector returns the connector of Integrations. The client must read Secrets from the API
-// server, not from a cache.
-func NewConnector(o setup.Options, kube client.Client, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.Integration] {
-	return child.NewConnector(o, kube, r, kind)
+	return child.Setup(mgr, o, Kind, setup.WatchSecrets(usersOf(mgr.GetClient())))
 }
 
 // usersOf returns the Integrations that write a Secret.
 func usersOf(kube client.Reader) handler.MapFunc {
 	return func(ctx context.Context, s client.Object) []reconcile.Request {
-		l := &v1alpha1.IntegrationList{}
-		if err := kube.List(ctx, l, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.IntegrationBySecret: s.GetName()}); err != nil {
-			return nil
-		}
-		return setup.Keys(l.GetItems()...)
+		return setup.ListKeys(ctx, kube, &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.IntegrationBySecret: s.GetName()})
 	}
 }
 
@@ -75,8 +66,8 @@ type integrations struct {
 	mg   *v1alpha1.Integration
 	// secret is the Secret for the webhook. Want reads it.
 	secret *secret
-	// other is the integration that is replaced because it has another kind.
-	other *child.Item
+	// replaced is the integration that is replaced because it has another kind.
+	replaced *child.Item
 }
 
 func (n *integrations) List(ctx context.Context) ([]child.Item, error) {
@@ -89,15 +80,12 @@ func (n *integrations) List(ctx context.Context) ([]child.Item, error) {
 }
 
 func (n *integrations) Want(ctx context.Context) (i child.Item, err error) {
-	n.secret, err = n.read(ctx)
+	n.secret, err = n.readSecret(ctx)
 	return item(terdut.Integration{Name: n.name(), Kind: n.mg.Spec.ForProvider.Kind}), err
 }
 
 func (n *integrations) name() string {
-	if v := n.mg.Spec.ForProvider.Name; v != nil {
-		return *v
-	}
-	return n.mg.Name
+	return ptr.Deref(n.mg.Spec.ForProvider.Name, n.mg.Name)
 }
 
 func (n *integrations) Check(own *child.Item) (replace bool, err error) {
@@ -105,7 +93,7 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 	if own == nil || meta.GetExternalName(n.mg) == "" {
 		// The integration does not exist yet, or results from an interrupted create.
 		if s.ownedByOther {
-			return false, n.taken()
+			return false, n.secretConflict()
 		}
 		return own != nil && s.webhookOf != fmt.Sprint(own.ID), nil
 	}
@@ -115,22 +103,20 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again", n.mg.Spec.ForProvider.SecretName)
 	}
 	if own.Detail != n.mg.Spec.ForProvider.Kind {
-		n.other = own
+		n.replaced = own
 	}
-	return !s.complete || n.other != nil, nil
+	return !s.complete || n.replaced != nil, nil
 }
-
-func (n *integrations) Prepare(ctx context.Context) error { return n.reserve(ctx) }
 
 func (n *integrations) Create(ctx context.Context) (child.Item, error) {
 	v, err := n.team.Client.CreateIntegration(ctx, n.team.ID, n.mg.Spec.ForProvider.Kind, n.name())
 	if err != nil {
 		return child.Item{}, err
 	}
-	if n.other != nil {
-		n.Warning(n.mg, reasonReplaced, "integration %d had the kind %q and was replaced: its webhook does not work any more, and the Secret has the new one", n.other.ID, n.other.Detail)
+	if n.replaced != nil {
+		n.Warning(n.mg, reasonReplaced, "integration %d had the kind %q and was replaced: its webhook does not work any more, and the Secret has the new one", n.replaced.ID, n.replaced.Detail)
 	}
-	return item(v.Integration), n.fill(ctx, v)
+	return item(v.Integration), n.writeWebhook(ctx, v)
 }
 
 func (n *integrations) Update(ctx context.Context, id int64) error {

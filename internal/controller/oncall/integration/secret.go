@@ -43,7 +43,7 @@ type secret struct {
 	complete bool
 }
 
-func (n *integrations) read(ctx context.Context) (*secret, error) {
+func (n *integrations) readSecret(ctx context.Context) (*secret, error) {
 	o := &corev1.Secret{}
 	name := types.NamespacedName{Namespace: n.mg.Namespace, Name: n.mg.Spec.ForProvider.SecretName}
 	if err := n.kube.Get(ctx, name, o); err != nil {
@@ -58,9 +58,9 @@ func (n *integrations) read(ctx context.Context) (*secret, error) {
 	}, nil
 }
 
-// reserve creates the Secret, or removes the annotation from an existing one. The old webhook
-// remains until it is replaced.
-func (n *integrations) reserve(ctx context.Context) error {
+// Prepare reserves the Secret: it creates it, or removes the annotation from an existing one. The
+// old webhook remains until it is replaced.
+func (n *integrations) Prepare(ctx context.Context) error {
 	s := n.secret
 	switch {
 	case s.object == nil:
@@ -72,7 +72,7 @@ func (n *integrations) reserve(ctx context.Context) error {
 			Type: corev1.SecretTypeOpaque,
 		}
 		if err := n.kube.Create(ctx, s.object); kerrors.IsAlreadyExists(err) {
-			return n.taken()
+			return n.secretConflict()
 		} else if err != nil {
 			return fmt.Errorf("cannot create Secret %q: %w", s.object.Name, credential.WithoutMessage(err))
 		}
@@ -87,9 +87,9 @@ func (n *integrations) reserve(ctx context.Context) error {
 	return n.patch(ctx, previous, s.object)
 }
 
-// fill writes the webhook to the reserved Secret. It retries, because the server shows the webhook
+// writeWebhook writes the webhook to the reserved Secret. It retries, because the server shows the webhook
 // only once. It stops if the Secret has changed.
-func (n *integrations) fill(ctx context.Context, i *terdut.NewIntegration) error {
+func (n *integrations) writeWebhook(ctx context.Context, i *terdut.NewIntegration) error {
 	o := n.secret.object.DeepCopy()
 	o.Data = map[string][]byte{keyURL: []byte(i.URL), keyKey: []byte(i.Key)}
 	metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationWebhook, fmt.Sprint(i.ID))
@@ -106,6 +106,6 @@ func (n *integrations) patch(ctx context.Context, previous, o *corev1.Secret) er
 	return nil
 }
 
-func (n *integrations) taken() error {
+func (n *integrations) secretConflict() error {
 	return report.Stopped(v1alpha1.ReasonConflict, "Secret %q exists and is not managed by this Integration: create a new Integration with another secretName", n.mg.Spec.ForProvider.SecretName)
 }

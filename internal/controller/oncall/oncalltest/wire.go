@@ -1,6 +1,7 @@
 package oncalltest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,17 +9,19 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/record"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 )
 
-// errKilled is the error of every request after the provider was killed. It is Forbidden, because
+// errKilled is the error of every write after the provider was killed. It is Forbidden, because
 // the provider would retry other errors for 30 seconds to store a key.
 var errKilled error = kerrors.NewForbidden(schema.GroupResource{}, "", errors.New("the provider was killed"))
 
@@ -31,127 +34,77 @@ const Late = "Late"
 type Wire struct {
 	base http.RoundTripper
 
-	mu     sync.Mutex
-	server []string
-	writes int
+	writes atomic.Int64
+	// killAt is the number of the last write, or 0.
 	killAt int
-	dead   bool
+
+	mu   sync.Mutex
+	sent []string
 }
 
 // KillAfter kills the provider after the nth write from now on. The provider does not get the
 // result of that write.
 func (w *Wire) KillAfter(n int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.server, w.writes, w.killAt = nil, 0, n
+	w.Forget()
+	w.killAt = n
 }
 
 // Dead reports whether the provider was killed.
-func (w *Wire) Dead() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.dead
-}
+func (w *Wire) Dead() bool { return w.killAt > 0 && w.Count() >= w.killAt }
 
 // Sent returns the requests that wrote to the on-call server since the last call.
 func (w *Wire) Sent() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := w.server
-	w.server = nil
+	s := w.sent
+	w.sent = nil
 	return s
 }
 
 // Forget all writes so far.
 func (w *Wire) Forget() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.server, w.writes = nil, 0
+	w.Sent()
+	w.writes.Store(0)
 }
 
 // Count returns the number of writes to both servers.
-func (w *Wire) Count() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.writes
-}
+func (w *Wire) Count() int { return int(w.writes.Load()) }
 
-// begin counts a write. The caller calls the returned function after the write.
-func (w *Wire) begin() (end func() error, err error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.dead {
-		return nil, errKilled
-	}
-	w.writes++
-	if w.writes != w.killAt {
-		return func() error { return nil }, nil
-	}
-	w.dead = true
-	return func() error { return errKilled }, nil
-}
-
-// RoundTrip implements http.RoundTripper.
-func (w *Wire) RoundTrip(r *http.Request) (*http.Response, error) {
-	rsp, err := w.send(r)
-	if err == nil && rsp.Header.Get(Late) != "" {
-		_ = rsp.Body.Close()
-		return nil, context.DeadlineExceeded
-	}
-	return rsp, err
-}
-
-func (w *Wire) send(r *http.Request) (*http.Response, error) {
-	if r.Method == http.MethodGet {
-		if w.Dead() {
-			return nil, errKilled
-		}
-		return w.base.RoundTrip(r)
-	}
-	end, err := w.begin()
-	if err != nil {
-		return nil, err
-	}
-	w.mu.Lock()
-	w.server = append(w.server, r.Method+" "+strings.TrimPrefix(r.URL.Path, "/api/"))
-	w.mu.Unlock()
-	rsp, err := w.base.RoundTrip(r)
-	if lost := end(); lost != nil {
-		if err == nil {
-			_ = rsp.Body.Close()
-		}
-		return nil, lost
-	}
-	return rsp, err
-}
-
-func (w *Wire) read(do func() error) error {
+// write carries out a write, unless the provider is dead.
+func (w *Wire) write(do func() error) error {
 	if w.Dead() {
 		return errKilled
 	}
-	return do()
+	w.writes.Add(1)
+	if err := do(); !w.Dead() {
+		return err
+	}
+	return errKilled
 }
 
-func (w *Wire) write(do func() error) error {
-	end, err := w.begin()
-	if err != nil {
-		return err
+// RoundTrip implements http.RoundTripper.
+func (w *Wire) RoundTrip(r *http.Request) (rsp *http.Response, err error) {
+	if r.Method == http.MethodGet {
+		rsp, err = w.base.RoundTrip(r)
+	} else {
+		err = w.write(func() error {
+			w.mu.Lock()
+			w.sent = append(w.sent, r.Method+" "+strings.TrimPrefix(r.URL.Path, "/api/"))
+			w.mu.Unlock()
+			rsp, err = w.base.RoundTrip(r)
+			return err
+		})
 	}
-	if err := do(); err != nil {
-		return err
+	if rsp != nil && (err != nil || rsp.Header.Get(Late) != "") {
+		_ = rsp.Body.Close()
+		return nil, cmp.Or(err, context.DeadlineExceeded)
 	}
-	return end()
+	return rsp, err
 }
 
 // client returns the provider's client of a cluster.
 func (w *Wire) client(kube client.WithWatch) client.Client {
 	return interceptor.NewClient(kube, interceptor.Funcs{
-		Get: func(ctx context.Context, c client.WithWatch, k client.ObjectKey, o client.Object, opts ...client.GetOption) error {
-			return w.read(func() error { return c.Get(ctx, k, o, opts...) })
-		},
-		List: func(ctx context.Context, c client.WithWatch, l client.ObjectList, opts ...client.ListOption) error {
-			return w.read(func() error { return c.List(ctx, l, opts...) })
-		},
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 			return w.write(func() error { return c.Create(ctx, o, opts...) })
 		},
@@ -172,19 +125,25 @@ func (w *Wire) client(kube client.WithWatch) client.Client {
 
 // A Recorder keeps events.
 type Recorder struct {
+	record.EventRecorder // crossplane-runtime only calls AnnotatedEventf.
+
+	// failures has the error of the running reconcile by the UID of its object.
+	failures sync.Map
+
 	mu     sync.Mutex
 	events []event.Event
 }
 
-// Event implements event.Recorder.
-func (r *Recorder) Event(_ runtime.Object, e event.Event) {
+// AnnotatedEventf implements record.EventRecorder.
+func (r *Recorder) AnnotatedEventf(o runtime.Object, _ map[string]string, eventType, reason, format string, args ...any) {
+	// The managed reconciler reports errors with reasons such as CannotCreateExternalResource.
+	if strings.HasPrefix(reason, "Cannot") {
+		r.failures.Store(o.(client.Object).GetUID(), fmt.Errorf(format, args...))
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.events = append(r.events, e)
+	r.events = append(r.events, event.Event{Type: event.Type(eventType), Reason: event.Reason(reason), Message: fmt.Sprintf(format, args...)})
 }
-
-// WithAnnotations implements event.Recorder.
-func (r *Recorder) WithAnnotations(...string) event.Recorder { return r }
 
 // All returns the events so far.
 func (r *Recorder) All() []event.Event {
@@ -201,14 +160,8 @@ func (r *Recorder) Has(reason event.Reason) bool {
 // Once fails unless an event, for example "Warning Conflict", was recorded exactly once.
 func (r *Recorder) Once(t *testing.T, want string) {
 	t.Helper()
-	n := 0
-	all := r.All()
-	for _, e := range all {
-		if fmt.Sprintf("%s %s", e.Type, e.Reason) == want {
-			n++
-		}
-	}
-	if n != 1 {
-		t.Errorf("want event %q once, got it %d times in %v", want, n, all)
+	found := slices.DeleteFunc(r.All(), func(e event.Event) bool { return fmt.Sprintf("%s %s", e.Type, e.Reason) != want })
+	if len(found) != 1 {
+		t.Errorf("want event %q once, got it %d times in %v", want, len(found), r.All())
 	}
 }

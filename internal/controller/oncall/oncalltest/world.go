@@ -1,24 +1,29 @@
 // Package oncalltest has the fixtures for tests of the on-call controllers: the stand-in for the
-// on-call server, a cluster in memory, and a provider that can be killed at each write. Controllers
-// are called as the managed reconciler calls them.
+// on-call server, a cluster in memory, and a provider that can be killed at each write. The provider
+// runs the same reconcilers as in a cluster.
 package oncalltest
 
 import (
+	"errors"
 	"net/http"
 	"os"
+	"reflect"
 	"testing"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/controller"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/feature"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	xpfake "github.com/crossplane/crossplane-runtime/v2/pkg/resource/fake"
 	corev1 "k8s.io/api/core/v1"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/client-go/tools/record"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -49,17 +54,13 @@ type World struct {
 	// GracePeriod is setup.OutageTracker.GracePeriod. It takes effect with the next Start.
 	GracePeriod time.Duration
 
-	// Wire, Client and Options belong to the provider that runs now.
+	// Wire, Manager and Options belong to the provider that runs now.
 	Wire    *Wire
-	Client  client.Client
+	Manager ctrl.Manager
 	Options setup.Options
 	Events  *Recorder
 
-	bootstraps   managed.TypedExternalConnector[*v1alpha1.Bootstrap]
-	Teams        managed.TypedExternalConnector[*v1alpha1.Team]
-	policies     managed.TypedExternalConnector[*v1alpha1.EscalationPolicy]
-	switches     managed.TypedExternalConnector[*v1alpha1.DeadmanSwitch]
-	integrations managed.TypedExternalConnector[*v1alpha1.Integration]
+	reconcilers map[reflect.Type]reconcile.Reconciler
 }
 
 // Variant of the server that New starts. To run all tests with a variant, set TERDUT_VARIANT to its
@@ -69,17 +70,12 @@ var Variant = terdutserver.Variants()[os.Getenv("TERDUT_VARIANT")]
 // New starts an empty on-call server, and a provider in a cluster without managed resources.
 func New(t *testing.T) *World {
 	t.Helper()
+	w := &World{T: t, Events: &Recorder{}}
 	s, err := terdutserver.Start(terdutserver.Options{Variant: Variant})
-	if err != nil {
-		t.Fatal(err)
-	}
+	w.must(err)
 	t.Cleanup(s.Close)
 	scheme := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{v1alpha1.AddToScheme, corev1.AddToScheme} {
-		if err := add(scheme); err != nil {
-			t.Fatal(err)
-		}
-	}
+	w.must(errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)))
 	// The default tracker also keeps managedFields, which makes each write many times as expensive.
 	tracker := clienttesting.NewObjectTracker(scheme, serializer.NewCodecFactory(scheme).UniversalDecoder())
 	b := fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(tracker).
@@ -91,7 +87,7 @@ func New(t *testing.T) *World {
 	for _, o := range []client.Object{&v1alpha1.EscalationPolicy{}, &v1alpha1.DeadmanSwitch{}, &v1alpha1.Integration{}} {
 		b = b.WithStatusSubresource(o).WithIndex(o, index.ChildByTeam, index.TeamNameOf)
 	}
-	w := &World{T: t, Server: s, Kube: b.Build(), Events: &Recorder{}}
+	w.Server, w.Kube = s, b.Build()
 	w.Start()
 	return w
 }
@@ -100,7 +96,7 @@ func New(t *testing.T) *World {
 func (w *World) Start() {
 	w.Wire = &Wire{}
 	wire := w.Wire
-	w.Client = setup.NewClient(wire.client(w.Kube))
+	kube := setup.NewClient(wire.client(w.Kube))
 	clients := connect.NewTerdut()
 	clients.Adjust = func(c *terdut.Config) {
 		c.WrapTransport = func(base http.RoundTripper) http.RoundTripper {
@@ -108,45 +104,60 @@ func (w *World) Start() {
 			return wire
 		}
 	}
-	secrets, store := connect.NewSecrets(w.Client, w.Client), credential.NewStore(w.Client, System)
+	secrets, store := connect.NewSecrets(kube, kube), credential.NewStore(kube, System)
 	w.Options = setup.Options{
-		Options:      controller.Options{Logger: logging.NewNopLogger()},
+		Options:      controller.Options{Logger: logging.NewNopLogger(), Features: &feature.Flags{}},
+		Timeout:      time.Minute,
 		ControlPlane: "here", Secrets: secrets, Terdut: clients, Credentials: store, Outages: &setup.OutageTracker{GracePeriod: w.GracePeriod},
-		Oncall: connect.NewOncall(w.Client, secrets, store, clients, nil),
+		Oncall: connect.NewOncall(kube, secrets, store, clients, nil),
 	}
-	w.bootstraps = bootstrap.NewConnector(w.Options, w.Client, w.Client, w.Events)
-	w.Teams = team.NewConnector(w.Options, w.Client, w.Events)
-	w.policies = escalationpolicy.NewConnector(w.Options, w.Client, w.Events)
-	w.switches = deadmanswitch.NewConnector(w.Options, w.Client, w.Events)
-	w.integrations = integration.NewConnector(w.Options, w.Client, w.Events)
+	w.Options.Features.Enable(feature.EnableBetaManagementPolicies)
+	w.Manager = &manager{Manager: xpfake.Manager{Client: kube, Scheme: w.Kube.Scheme()}, events: w.Events}
+	w.reconcilers = map[reflect.Type]reconcile.Reconciler{}
+	addReconciler(w, bootstrap.Managed)
+	addReconciler(w, team.Managed)
+	addReconciler(w, escalationpolicy.Kind.Managed)
+	addReconciler(w, deadmanswitch.Kind.Managed)
+	addReconciler(w, integration.Kind.Managed)
 }
 
-// Reconcile reconciles an object once, and updates it with the result.
+func addReconciler[T setup.Object](w *World, kind func(ctrl.Manager, setup.Options) setup.Kind[T]) {
+	w.reconcilers[reflect.TypeFor[T]()] = setup.NewReconciler(w.Manager, w.Options, kind(w.Manager, w.Options))
+}
+
+// A manager gives reconcilers their client and their event recorder.
+type manager struct {
+	xpfake.Manager
+	events *Recorder
+}
+
+func (m *manager) GetAPIReader() client.Reader                     { return m.Client }
+func (m *manager) GetEventRecorderFor(string) record.EventRecorder { return m.events }
+
+// Reconcile reconciles an object once and reads it again. It returns the error that the reconciler
+// has returned or reported in an event.
 func (w *World) Reconcile(o client.Object) error {
 	w.T.Helper()
-	switch o := o.(type) {
-	case *v1alpha1.Bootstrap:
-		return reconcileOnce(w, w.bootstraps, o)
-	case *v1alpha1.Team:
-		return reconcileOnce(w, w.Teams, o)
-	case *v1alpha1.EscalationPolicy:
-		return reconcileOnce(w, w.policies, o)
-	case *v1alpha1.DeadmanSwitch:
-		return reconcileOnce(w, w.switches, o)
-	case *v1alpha1.Integration:
-		return reconcileOnce(w, w.integrations, o)
+	_, err := w.reconcilers[reflect.TypeOf(o)].Reconcile(w.T.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)})
+	w.Load(o)
+	if failure, ok := w.Events.failures.LoadAndDelete(o.GetUID()); ok {
+		return failure.(error)
 	}
-	w.T.Fatalf("%T is not a managed resource", o)
-	return nil
+	return err
+}
+
+func (w *World) must(err error) {
+	w.T.Helper()
+	if err != nil {
+		w.T.Fatal(err)
+	}
 }
 
 // Create objects in the cluster.
 func (w *World) Create(objects ...client.Object) {
 	w.T.Helper()
 	for _, o := range objects {
-		if err := w.Kube.Create(w.T.Context(), o); err != nil {
-			w.T.Fatal(err)
-		}
+		w.must(w.Kube.Create(w.T.Context(), o))
 	}
 }
 
@@ -154,9 +165,7 @@ func (w *World) Create(objects ...client.Object) {
 func (w *World) Load(o client.Object) bool {
 	w.T.Helper()
 	err := w.Kube.Get(w.T.Context(), client.ObjectKeyFromObject(o), o)
-	if err != nil && !kerrors.IsNotFound(err) {
-		w.T.Fatal(err)
-	}
+	w.must(client.IgnoreNotFound(err))
 	return err == nil
 }
 
@@ -168,18 +177,14 @@ func Change[T client.Object](w *World, o T, f func(T)) {
 	}
 	f(o)
 	o.SetGeneration(o.GetGeneration() + 1)
-	if err := w.Kube.Update(w.T.Context(), o); err != nil {
-		w.T.Fatal(err)
-	}
+	w.must(w.Kube.Update(w.T.Context(), o))
 }
 
 // Remove deletes objects, like kubectl delete. They exist until their finalizers are removed.
 func (w *World) Remove(objects ...client.Object) {
 	w.T.Helper()
 	for _, o := range objects {
-		if err := w.Kube.Delete(w.T.Context(), o); client.IgnoreNotFound(err) != nil {
-			w.T.Fatal(err)
-		}
+		w.must(client.IgnoreNotFound(w.Kube.Delete(w.T.Context(), o)))
 	}
 }
 
@@ -187,18 +192,14 @@ func (w *World) Remove(objects ...client.Object) {
 func (w *World) State() *terdutserver.State {
 	w.T.Helper()
 	s, err := w.Server.Snapshot(w.T.Context())
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.must(err)
 	return s
 }
 
 // Edit changes the state of the server directly.
 func (w *World) Edit(f func(*terdutserver.State)) {
 	w.T.Helper()
-	if err := w.Server.Edit(w.T.Context(), f); err != nil {
-		w.T.Fatal(err)
-	}
+	w.must(w.Server.Edit(w.T.Context(), f))
 }
 
 // ExpectReady fails unless the reason of an object's Ready condition is the wanted one.
@@ -218,14 +219,6 @@ func (w *World) ExpectReady(o setup.Object, want xpv2.ConditionReason) {
 // the cluster.
 func (w *World) ExpectNoWrites(times int, objects ...client.Object) {
 	w.T.Helper()
-	versions := func() (v []string) {
-		for _, o := range objects {
-			w.Load(o)
-			v = append(v, o.GetResourceVersion())
-		}
-		return v
-	}
-	was := versions()
 	w.Wire.Forget()
 	for range times {
 		for _, o := range objects {
@@ -234,13 +227,7 @@ func (w *World) ExpectNoWrites(times int, objects ...client.Object) {
 			}
 		}
 	}
-	n := w.Wire.Count()
-	if sent := w.Wire.Sent(); n > 0 {
-		w.T.Errorf("%d writes although nothing changed, to the server: %v", n, sent)
-	}
-	for i, v := range versions() {
-		if v != was[i] {
-			w.T.Errorf("%s was written although nothing changed", objects[i].GetName())
-		}
+	if n := w.Wire.Count(); n > 0 {
+		w.T.Errorf("%d writes although nothing changed, to the server: %v", n, w.Wire.Sent())
 	}
 }

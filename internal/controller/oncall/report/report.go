@@ -10,6 +10,8 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -34,8 +36,9 @@ type Reporter struct {
 }
 
 // New returns the Reporter of a kind.
-func New(o setup.Options, kind string, c xpv2.ConditionType, r event.Recorder) Reporter {
-	return Reporter{Kind: kind, Condition: c, Recorder: r, Log: o.Logger}
+func New(mgr ctrl.Manager, o setup.Options, gvk schema.GroupVersionKind, c xpv2.ConditionType) Reporter {
+	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(managed.ControllerName(gvk.GroupKind().String())))
+	return Reporter{Kind: gvk.Kind, Condition: c, Recorder: recorder, Log: o.Logger}
 }
 
 // Available reports that the external resource matches the spec.
@@ -82,9 +85,6 @@ func (r Reporter) Fail(mg setup.Object, err error) error {
 		return nil
 	}
 	reason := connect.TerdutReason(err)
-	if s := (*StopError)(nil); errors.As(err, &s) {
-		reason = s.Reason
-	}
 	if meta.WasDeleted(mg) && reason == v1alpha1.ReasonUnreachable {
 		reason = v1alpha1.ReasonDegraded
 	}
@@ -102,8 +102,8 @@ func (r Reporter) Warning(mg setup.Object, reason event.Reason, format string, a
 	r.Recorder.Event(mg, event.Event{Type: event.TypeWarning, Reason: reason, Message: fmt.Sprintf(format, args...)})
 }
 
-// Release reports that the finalizer is removed without deleting the external resource.
-func (r Reporter) Release(mg setup.Object, cause error) {
+// Orphaned reports that the finalizer is removed without deleting the external resource.
+func (r Reporter) Orphaned(mg setup.Object, cause error) {
 	setup.ReportOrphaned(mg, r.Kind, r.Recorder, r.Log, cause)
 }
 
@@ -116,7 +116,7 @@ type StopError struct {
 // Error implements error.
 func (e *StopError) Error() string { return e.Message }
 
-// Stopped returns a StopError.
+// Stopped returns a StopError whose reason connect.ReasonOf finds.
 func Stopped(reason xpv2.ConditionReason, format string, args ...any) error {
-	return &StopError{Reason: reason, Message: fmt.Sprintf(format, args...)}
+	return connect.WithReason(&StopError{Reason: reason, Message: fmt.Sprintf(format, args...)}, reason)
 }

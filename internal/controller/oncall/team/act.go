@@ -71,14 +71,10 @@ func (e *external) do(ctx context.Context, mg *v1alpha1.Team, s step) error {
 			return err // The next observation finds an account whose creation was interrupted.
 		}
 		e.Event(mg, reasonAccount, "created service account %d of team %d", n.ID, c.TeamID)
-		return e.storeKey(ctx, mg, n.ID, n.Key)
+		c.SetKey(n.ID, n.Key, trigger(mg))
+		return e.store.SaveKey(ctx, c)
 	case createKey:
-		k, err := cl.CreateServiceAccountKey(ctx, e.facts.account.ID)
-		if err != nil {
-			return err
-		}
-		e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, e.facts.account.ID)
-		return e.storeKey(ctx, mg, e.facts.account.ID, *k)
+		return e.createKey(ctx, mg)
 	case revokeKeys:
 		return e.revokeKeys(ctx, mg)
 	case setGroups:
@@ -102,7 +98,7 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a team with the name %q", name)
 	}
 	defer end()
-	first := c.Pending != name
+	first := c.PendingTeamName != name
 	if first {
 		// Another object may have created it since Observe. A name that differs only in case counts
 		// as taken, because some servers ignore case: after an interruption, that team would look
@@ -114,8 +110,8 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 				return report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, t.Name)
 			}
 		}
-		c.TeamID, c.TeamName, c.TeamStored, c.Pending = 0, "", "", name
-		c.ServiceAccountID, c.KeyID, c.RetiredKeyID, c.Token = 0, 0, 0, ""
+		c.TeamID, c.TeamName, c.TeamNameOnServer, c.PendingTeamName = 0, "", "", name
+		c.ClearAccount()
 		e.setServer()
 		if err := e.store.Save(ctx, c); err != nil {
 			return err
@@ -128,7 +124,7 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 	if err != nil {
 		if first && !terdut.IsUncertain(err) {
 			// The server did not create it, so a team that appears later has another owner.
-			c.Pending = ""
+			c.PendingTeamName = ""
 			err = errors.Join(err, e.store.Save(ctx, c))
 		}
 		return err
@@ -167,10 +163,10 @@ func (e *external) takeOver(ctx context.Context, mg *v1alpha1.Team) error {
 // setTeam sets the team and the server in the credential.
 func (e *external) setTeam(name string, t *terdut.Team) {
 	c := e.cred
-	if c.TeamID == 0 || c.Incarnation == "" {
+	if c.TeamID == 0 {
 		c.Incarnation = string(uuid.NewUUID())
 	}
-	c.TeamID, c.TeamName, c.TeamStored, c.Pending = t.ID, name, t.Name, ""
+	c.TeamID, c.TeamName, c.TeamNameOnServer, c.PendingTeamName = t.ID, name, t.Name, ""
 	e.setServer()
 }
 
@@ -191,18 +187,26 @@ func (e *external) storeGroups(ctx context.Context, mg *v1alpha1.Team) error {
 func (e *external) setServer() {
 	c, s := e.cred, e.server
 	if c.Endpoint != s.Endpoint {
-		c.ServiceAccountID, c.KeyID, c.RetiredKeyID, c.Token = 0, 0, 0, ""
+		c.ClearAccount()
 	}
 	c.Endpoint, c.CABundle, c.Server, c.InstanceKeyOwner, c.Config = s.Endpoint, s.CABundle, s.ID, s.InstanceKeyOwner, configOf(s)
 }
 
-// storeKey stores a new key. The previous one is revoked later.
-func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Team, account int64, k terdut.APIKey) error {
-	c := e.cred
-	if c.ServiceAccountID == account {
-		c.RetiredKeyID = c.KeyID
+// createKey creates and stores a key of the account. The previous one is revoked later.
+func (e *external) createKey(ctx context.Context, mg *v1alpha1.Team) error {
+	c, cl, account := e.cred, e.server.Client, e.facts.account.ID
+	if c.RetiredKeyID != 0 {
+		// The credential can store only one previous key.
+		if err := cl.DeleteServiceAccountKey(ctx, account, c.RetiredKeyID); err != nil && !terdut.IsNotFound(err) {
+			return err
+		}
 	}
-	c.ServiceAccountID, c.KeyID, c.Token, c.Trigger = account, k.ID, k.Key, trigger(mg)
+	k, err := cl.CreateServiceAccountKey(ctx, account)
+	if err != nil {
+		return err
+	}
+	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, account)
+	c.SetKey(account, *k, trigger(mg))
 	return e.store.SaveKey(ctx, c)
 }
 

@@ -1,16 +1,13 @@
 package team
 
 import (
-	"context"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
@@ -19,22 +16,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
-
-// facts are the state of the server that a Team depends on.
-type facts struct {
-	// teams with the id or a name of this one.
-	teams []terdut.Team
-	// holders are the other Team objects that manage these teams, by id of the team. They are only
-	// read while this object has no team.
-	holders map[int64]string
-	// account is the service account that the provider has created for the team, or nil.
-	account *terdut.ServiceAccount
-	keys    []terdut.KeyInfo
-	// keysHidden is true if the server cannot list keys.
-	keysHidden bool
-	// keyWorks is true if the server accepts the stored key, and it belongs to the account.
-	keyWorks bool
-}
 
 // A step changes one thing on the server and in the credential. It can be repeated.
 type step string
@@ -62,116 +43,9 @@ type plan struct {
 	member, owner *string
 }
 
-// gather reads the facts from the server.
-func (e *external) gather(ctx context.Context, mg *v1alpha1.Team) error {
-	f := facts{holders: map[int64]string{}}
-	if err := e.gatherAccount(ctx, mg, &f); err != nil {
-		return err
-	}
-	if err := e.gatherTeams(ctx, mg, &f); err != nil {
-		return err
-	}
-	e.facts = f
-	return nil
-}
-
-// gatherAccount reads the service account and its keys.
-func (e *external) gatherAccount(ctx context.Context, mg *v1alpha1.Team, f *facts) (err error) {
-	c, cl := e.cred, e.server.Client
-	if c.Stored() {
-		if f.account, err = cl.FindServiceAccount(ctx, accountName(mg)); err != nil {
-			return err
-		}
-	}
-	if f.account != nil {
-		f.keys, err = cl.ServiceAccountKeys(ctx, f.account.ID)
-		if f.keysHidden = terdut.IsUnsupported(err); err != nil && !f.keysHidden {
-			return err
-		}
-		// Only send the key to the endpoint that it was created for.
-		if c.Complete() && c.Endpoint == e.server.Endpoint && c.ServiceAccountID == f.account.ID {
-			if err = cl.WithToken(c.Token).Verify(ctx); err != nil && !terdut.IsUnauthorized(err) {
-				return err
-			}
-			f.keyWorks = err == nil
-		}
-	}
-	return nil
-}
-
-// gatherTeams reads the teams that can be the one of the object: those with its id, its previous
-// name or its new one.
-func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team, f *facts) (err error) {
-	c, cl := e.cred, e.server.Client
-	id, names, deleted := c.TeamID, []string(nil), meta.WasDeleted(mg)
-	switch {
-	case c.Pending != "":
-		names = []string{c.Pending, identity.Folded(c.Pending)}
-	case id != 0:
-		names = []string{c.TeamStored}
-	case !deleted:
-		if id, err = externalID(mg); err != nil {
-			return err
-		}
-	}
-	if name := nameOf(mg); !deleted && (c.TeamID == 0 || c.TeamName != name) {
-		names = append(names, name)
-	}
-	known := func(id int64) bool {
-		return slices.ContainsFunc(f.teams, func(t terdut.Team) bool { return t.ID == id })
-	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		t, err := cl.FindTeam(ctx, name)
-		if err != nil && (c.TeamID == 0 || !terdut.IsAmbiguous(err)) {
-			return err
-		}
-		if t != nil && !known(t.ID) {
-			f.teams = append(f.teams, *t)
-		}
-	}
-	if id != 0 && !known(id) {
-		t, err := cl.Team(ctx, id)
-		if err != nil && !terdut.IsNotFound(err) {
-			return err
-		}
-		if err == nil {
-			f.teams = append(f.teams, *t)
-		}
-	}
-	if c.TeamID != 0 {
-		return nil
-	}
-	for _, t := range f.teams {
-		if f.holders[t.ID], err = e.holder(ctx, mg, t.ID); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// holder returns the name of another Team object that manages a team, or an empty string.
-func (e *external) holder(ctx context.Context, mg *v1alpha1.Team, id int64) (string, error) {
-	holders, err := e.store.Holders(ctx, e.server.Endpoint, id)
-	if err != nil {
-		return "", err
-	}
-	for _, c := range holders {
-		n := types.NamespacedName{Namespace: c.Owner.Namespace, Name: c.Owner.Name}
-		t := &v1alpha1.Team{}
-		if err := e.kube.Get(ctx, n, t); err != nil && !kerrors.IsNotFound(err) {
-			return "", fmt.Errorf("cannot get Team %q: %w", n, err)
-		}
-		if t.GetUID() == c.Owner.UID && c.Owner.UID != mg.GetUID() {
-			return n.String(), nil
-		}
-	}
-	return "", nil
-}
-
-// reset reports whether the server has lost all teams, because the provider has bootstrapped it
+// serverWasReset reports whether the server has lost all teams, because the provider has bootstrapped it
 // again since the team was created.
-func reset(c *credential.Credential, s *connect.Server) bool {
+func serverWasReset(c *credential.Credential, s *connect.Server) bool {
 	return c.Endpoint == s.Endpoint && c.Server != "" && s.ID != "" && c.Server != s.ID
 }
 
@@ -181,20 +55,21 @@ func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fact
 	// Only the provider creates an account with this name, so the team with the account is the one
 	// of this object.
 	proven := f.account != nil && f.account.TeamID == c.TeamID
-	ref := identity.Reference{ID: c.TeamID, Name: c.TeamStored, TrustID: proven}
+	ref := identity.Reference{ID: c.TeamID, Name: c.TeamNameOnServer, TrustID: proven}
 	switch {
-	case c.TeamID != 0 && reset(c, s):
+	case c.TeamID != 0 && serverWasReset(c, s):
 		return nil, nil
 	case c.TeamID != 0 && c.Endpoint != s.Endpoint && !proven:
 		return nil, report.Stopped(v1alpha1.ReasonServerChanged,
-			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again", s.Endpoint, c.TeamID, c.Endpoint)
-	case c.Pending != "":
-		ref.Unfinished = &identity.Item{Name: c.Pending}
+			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
+			s.Endpoint, c.TeamID, c.Endpoint)
+	case c.PendingTeamName != "":
+		ref.Unfinished = &identity.Item{Name: c.PendingTeamName}
 	case c.TeamID == 0 && meta.WasDeleted(mg):
 		return nil, nil
 	case c.TeamID == 0:
 		// A user can set the external name to let the object take over a team.
-		ref.ID, _ = externalID(mg)
+		ref.ID, _ = identity.ExternalID(mg)
 		ref.TrustID = true
 	}
 	items := make([]identity.Item, len(f.teams))
@@ -213,7 +88,8 @@ func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fact
 		case own != nil && t.ID == own.ID:
 			return &f.teams[i], nil
 		case own == nil && t.ID == c.TeamID:
-			return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d has another name than before and no service account of this object: it may have another owner", t.ID)
+			return nil, report.Stopped(v1alpha1.ReasonConflict,
+				"team %d has another name than before and no service account of this object: it may have another owner", t.ID)
 		}
 	}
 	return nil, nil
@@ -225,7 +101,7 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 		return p, err
 	}
 	name := nameOf(mg)
-	named := p.own != nil && (p.own.Name == name || (c.TeamName == name && c.TeamStored == p.own.Name))
+	named := p.own != nil && (p.own.Name == name || (c.TeamName == name && c.TeamNameOnServer == p.own.Name))
 	for _, t := range f.teams {
 		switch {
 		case named || t.Name != name:
@@ -245,7 +121,7 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 	team, account := p.own, f.account
 	if team == nil {
 		switch {
-		case c.TeamID != 0 && reset(c, s):
+		case c.TeamID != 0 && serverWasReset(c, s):
 			p.recreateReason = fmt.Sprintf("the server was reset and has lost team %d", c.TeamID)
 		case c.TeamID != 0:
 			p.recreateReason = fmt.Sprintf("team %d was deleted on the server", c.TeamID)
@@ -255,10 +131,10 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 	} else {
 		add(takeOverTeam, c.TeamID == 0)
 		add(renameTeam, !named)
-		add(storeTeam, c.TeamID != 0 && named && !stored(c, s, name, team))
+		add(storeTeam, c.TeamID != 0 && named && !credentialUpToDate(c, s, name, team))
 	}
-	if account != nil && (account.TeamID != team.ID || (f.keysHidden && !f.keyWorks)) {
-		// Without a list of keys, this is the only way to revoke those of interrupted attempts.
+	if account != nil && account.TeamID != team.ID {
+		// The account has outlived a deleted team, and the new account needs its name.
 		add(deleteAccount, true)
 		account = nil
 	}
@@ -271,9 +147,9 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 	return p, nil
 }
 
-// stored reports whether the credential has the current team and config.
-func stored(c *credential.Credential, s *connect.Server, name string, t *terdut.Team) bool {
-	return c.TeamName == name && c.TeamStored == t.Name && c.Incarnation != "" &&
+// credentialUpToDate reports whether the credential has the current team and config.
+func credentialUpToDate(c *credential.Credential, s *connect.Server, name string, t *terdut.Team) bool {
+	return c.TeamName == name && c.TeamNameOnServer == t.Name &&
 		c.Endpoint == s.Endpoint && c.CABundle == s.CABundle && c.Server == s.ID && c.InstanceKeyOwner == s.InstanceKeyOwner && c.Config == configOf(s)
 }
 
@@ -302,13 +178,7 @@ func groups(mg *v1alpha1.Team, c *credential.Credential, t *terdut.Team) (member
 	case t.HidesGroups:
 		return o.MemberGroup, o.OwnerGroup
 	}
-	member, owner = &t.MemberGroup, &t.OwnerGroup
-	if o.MemberGroup != nil {
-		member = o.MemberGroup
-	}
-	if o.OwnerGroup != nil {
-		owner = o.OwnerGroup
-	}
+	member, owner = cmp.Or(o.MemberGroup, &t.MemberGroup), cmp.Or(o.OwnerGroup, &t.OwnerGroup)
 	if *member == t.MemberGroup && *owner == t.OwnerGroup {
 		return nil, nil
 	}
@@ -330,8 +200,5 @@ const maxAccountName = 80
 func accountName(mg *v1alpha1.Team) string {
 	h := sha256.Sum256([]byte(mg.GetNamespace() + "/" + mg.GetName() + "/" + string(mg.GetUID())))
 	readable := "terdut-team-" + mg.GetNamespace() + "-" + mg.GetName()
-	if len(readable) > maxAccountName {
-		readable = readable[:maxAccountName]
-	}
-	return readable + "-" + hex.EncodeToString(h[:8])
+	return readable[:min(len(readable), maxAccountName)] + "-" + hex.EncodeToString(h[:8])
 }

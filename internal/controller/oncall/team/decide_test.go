@@ -22,7 +22,7 @@ func TestDecide(t *testing.T) {
 	const endpoint = "https://terdut.example"
 	config := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "terdut"}}
 	stored := credential.Credential{
-		Endpoint: endpoint, Server: "first", TeamID: 7, TeamName: "platform", TeamStored: "platform", Incarnation: "made",
+		Endpoint: endpoint, Server: "first", TeamID: 7, TeamName: "platform", TeamNameOnServer: "platform", Incarnation: "made",
 		Config: credential.Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"}, ServiceAccountID: 3, KeyID: 5, Token: "key",
 	}
 	team := terdut.Team{ID: 7, Name: "platform"}
@@ -55,7 +55,9 @@ func TestDecide(t *testing.T) {
 			reason: v1alpha1.ReasonConflict,
 		},
 		"CreateInterrupted": {
-			cred:  func(c *credential.Credential) { *c = credential.Credential{Endpoint: endpoint, Pending: "platform"} },
+			cred: func(c *credential.Credential) {
+				*c = credential.Credential{Endpoint: endpoint, PendingTeamName: "platform"}
+			},
 			facts: func(f *facts) { *f = facts{teams: f.teams} }, want: []step{takeOverTeam, createAccount},
 		},
 		"HandedOver": {

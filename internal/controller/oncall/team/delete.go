@@ -30,7 +30,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.Exter
 	case err == nil:
 	case configDeleted && unreachable(err) && (e.unusable != nil || e.outages.GracePeriodExpired(e.cred.Endpoint)):
 		// The provider config is deleted too, so the server may never be reachable again.
-		e.Release(mg, err)
+		e.Orphaned(mg, err)
 	case errors.As(err, &s):
 		e.Stop(mg, s.Reason, s.Message)
 		return managed.ExternalDelete{}, nil
@@ -46,11 +46,8 @@ func unreachable(err error) bool {
 	if terdut.IsUnavailable(err) || terdut.IsNotAPI(err) || terdut.IsUnauthorized(err) || terdut.IsForbidden(err) {
 		return true
 	}
-	if s := (*report.StopError)(nil); errors.As(err, &s) {
-		return s.Reason == v1alpha1.ReasonServerChanged
-	}
 	r := connect.ReasonOf(err, "")
-	return r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady
+	return r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady || r == v1alpha1.ReasonServerChanged
 }
 
 // connectDeleted sets the server for the deletion. If the provider config is not usable, it uses
@@ -73,7 +70,7 @@ func (e *external) connectDeleted(ctx context.Context) (configDeleted bool, err 
 
 // remove deletes the team and its service account, and verifies that they are gone.
 func (e *external) remove(ctx context.Context, mg *v1alpha1.Team) error {
-	if reset(e.cred, e.server) {
+	if serverWasReset(e.cred, e.server) {
 		return nil
 	}
 	for range 2 { // The second iteration verifies the deletion.
@@ -81,7 +78,7 @@ func (e *external) remove(ctx context.Context, mg *v1alpha1.Team) error {
 			return err
 		}
 		own, err := find(mg, e.cred, e.server, e.facts)
-		if s := (*report.StopError)(nil); errors.As(err, &s) && s.Reason == v1alpha1.ReasonConflict {
+		if connect.ReasonOf(err, "") == v1alpha1.ReasonConflict {
 			e.Event(mg, reasonLeft, "did not delete team %d, which may have another owner", e.cred.TeamID)
 		} else if err != nil {
 			return err

@@ -6,11 +6,13 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+	"k8s.io/utils/ptr"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
@@ -33,7 +35,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 	if meta.WasDeleted(mg) {
 		return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, nil
 	}
-	e.project(mg)
+	e.setStatus(mg)
 	if e.unusable != nil {
 		return e.Stop(mg, connect.ReasonOf(e.unusable, v1alpha1.ReasonConfigNotReady), e.unusable.Error()), nil //nolint:nilerr // The condition reports it.
 	}
@@ -67,7 +69,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 // observeOnly reports the team whose id is the external name. Without an external name, it reports
 // the team with the name in the spec.
 func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalObservation, error) {
-	id, err := externalID(mg)
+	id, err := identity.ExternalID(mg)
 	var t *terdut.Team
 	switch {
 	case err != nil:
@@ -104,7 +106,7 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.Team) (managed.Exter
 	if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(e.cred.TeamID, 10)); err != nil {
 		return managed.ExternalUpdate{}, err
 	}
-	e.project(mg)
+	e.setStatus(mg)
 	e.Available(mg, v1alpha1.ReasonInSync, "")
 	return managed.ExternalUpdate{}, nil
 }
@@ -112,8 +114,8 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.Team) (managed.Exter
 // Disconnect does nothing, because clients are shared.
 func (e *external) Disconnect(context.Context) error { return nil }
 
-// project writes the credential to the status. The provider never reads it from there.
-func (e *external) project(mg *v1alpha1.Team) {
+// setStatus writes the credential to the status. The provider never reads it from there.
+func (e *external) setStatus(mg *v1alpha1.Team) {
 	c := e.cred
 	mg.Status.AtProvider = v1alpha1.TeamObservation{}
 	if c.Stored() {
@@ -124,30 +126,11 @@ func (e *external) project(mg *v1alpha1.Team) {
 	}
 }
 
-// externalID returns the id in the external name, 0 if there is none.
-func externalID(mg *v1alpha1.Team) (int64, error) {
-	name := meta.GetExternalName(mg)
-	if name == "" {
-		return 0, nil
-	}
-	id, err := strconv.ParseInt(name, 10, 64)
-	if err != nil || id <= 0 {
-		return 0, report.Stopped(v1alpha1.ReasonExternalNameInvalid, "external name %q is not the id of a team, which is a number", name)
-	}
-	return id, nil
-}
-
 // nameOf returns the name for the team on the server.
 func nameOf(mg *v1alpha1.Team) string {
-	if n := mg.Spec.ForProvider.DisplayName; n != nil {
-		return *n
-	}
-	return mg.GetName()
+	return ptr.Deref(mg.Spec.ForProvider.DisplayName, mg.GetName())
 }
 
 func trigger(mg *v1alpha1.Team) string {
-	if r := mg.Spec.ForProvider.KeyRotation; r != nil {
-		return r.Trigger
-	}
-	return ""
+	return ptr.Deref(mg.Spec.ForProvider.KeyRotation, v1alpha1.KeyRotation{}).Trigger
 }

@@ -17,7 +17,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
@@ -36,15 +35,8 @@ import (
 // Setup starts the controller of Teams.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	kube := mgr.GetClient()
-	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(managed.ControllerName(v1alpha1.TeamGroupVersionKind.GroupKind().String())))
-	k := setup.Kind[*v1alpha1.Team]{
-		GVK:       v1alpha1.TeamGroupVersionKind,
-		Object:    &v1alpha1.Team{},
-		List:      &v1alpha1.TeamList{},
-		Connector: NewConnector(o, kube, recorder),
-	}
 	w := watches{kube: kube, store: o.Credentials, oncall: o.Oncall}
-	return setup.Managed(mgr, o, k,
+	return setup.Managed(mgr, o, Managed(mgr, o),
 		setup.WatchConfigs(kube, func() resource.ManagedList { return &v1alpha1.TeamList{} }, map[string]client.Object{
 			connect.KindProviderConfig:        &v1alpha1.ProviderConfig{},
 			connect.KindClusterProviderConfig: &v1alpha1.ClusterProviderConfig{},
@@ -65,12 +57,13 @@ type connector struct {
 	creates identity.Creates
 }
 
-// NewConnector returns the connector of Teams.
-func NewConnector(o setup.Options, kube client.Client, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.Team] {
-	return &connector{
-		Reporter: report.New(o, v1alpha1.TeamKind, v1alpha1.TypeTeamReady, r),
-		oncall:   o.Oncall, store: o.Credentials, kube: kube, outages: o.Outages,
+// Managed returns how Teams are reconciled.
+func Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[*v1alpha1.Team] {
+	c := &connector{
+		Reporter: report.New(mgr, o, v1alpha1.TeamGroupVersionKind, v1alpha1.TypeTeamReady),
+		oncall:   o.Oncall, store: o.Credentials, kube: mgr.GetClient(), outages: o.Outages,
 	}
+	return setup.Kind[*v1alpha1.Team]{GVK: v1alpha1.TeamGroupVersionKind, Object: &v1alpha1.Team{}, List: &v1alpha1.TeamList{}, Connector: c}
 }
 
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Team) (managed.TypedExternalClient[*v1alpha1.Team], error) {

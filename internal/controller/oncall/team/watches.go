@@ -28,13 +28,10 @@ type watches struct {
 // bootstraps reconciles the Teams that use the key of a Bootstrap.
 func (w watches) bootstraps(b *builder.Builder) {
 	b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		l := &v1alpha1.ProviderConfigList{}
-		if err := w.kube.List(ctx, l, client.InNamespace(o.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: o.GetName()}); err != nil {
-			return nil
-		}
 		var rs []reconcile.Request
-		for i := range l.Items {
-			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, &l.Items[i])...)
+		byBootstrap := client.MatchingFields{index.ConfigByBootstrap: o.GetName()}
+		for _, pc := range setup.ListKeys(ctx, w.kube, &v1alpha1.ProviderConfigList{}, client.InNamespace(o.GetNamespace()), byBootstrap) {
+			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, pc.Namespace, pc.Name)...)
 		}
 		return rs
 	}))
@@ -44,11 +41,7 @@ func (w watches) bootstraps(b *builder.Builder) {
 // select namespaces by labels.
 func (w watches) namespaces(b *builder.Builder) {
 	b.WatchesMetadata(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		l := &v1alpha1.TeamList{}
-		if err := w.kube.List(ctx, l, client.InNamespace(o.GetName())); err != nil {
-			return nil
-		}
-		return setup.Keys(l.GetItems()...)
+		return setup.ListKeys(ctx, w.kube, &v1alpha1.TeamList{}, client.InNamespace(o.GetName()))
 	}), builder.WithPredicates(predicate.LabelChangedPredicate{}))
 }
 
@@ -66,7 +59,7 @@ func (w watches) ofSecret(ctx context.Context, s client.Object) []reconcile.Requ
 	}
 	for i := range configs.Items {
 		if slices.Contains(w.oncall.Secrets(&configs.Items[i]), key) {
-			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, &configs.Items[i])...)
+			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, s.GetNamespace(), configs.Items[i].Name)...)
 		}
 	}
 	clusterConfigs := &v1alpha1.ClusterProviderConfigList{}
@@ -75,16 +68,12 @@ func (w watches) ofSecret(ctx context.Context, s client.Object) []reconcile.Requ
 	}
 	for i := range clusterConfigs.Items {
 		if slices.Contains(w.oncall.Secrets(&clusterConfigs.Items[i]), key) {
-			rs = append(rs, w.ofConfig(ctx, connect.KindClusterProviderConfig, &clusterConfigs.Items[i])...)
+			rs = append(rs, w.ofConfig(ctx, connect.KindClusterProviderConfig, "", clusterConfigs.Items[i].Name)...)
 		}
 	}
 	return rs
 }
 
-func (w watches) ofConfig(ctx context.Context, kind string, pc client.Object) []reconcile.Request {
-	l := &v1alpha1.TeamList{}
-	if err := w.kube.List(ctx, l, client.MatchingFields{connect.IndexConfig: connect.ConfigKey(kind, pc.GetNamespace(), pc.GetName())}); err != nil {
-		return nil
-	}
-	return setup.Keys(l.GetItems()...)
+func (w watches) ofConfig(ctx context.Context, kind, namespace, name string) []reconcile.Request {
+	return setup.ListKeys(ctx, w.kube, &v1alpha1.TeamList{}, client.MatchingFields{connect.IndexConfig: connect.ConfigKey(kind, namespace, name)})
 }

@@ -1,0 +1,111 @@
+package child
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// annotationBinding is the annotation that holds a binding.
+const annotationBinding = "oncall.terdut.ryuvia.com/binding"
+
+// A binding is what an object stores about its item, besides the id, which is the external name.
+// With a binding and no external name, a create was interrupted. With an external name and no
+// binding, a user has assigned an existing item to the object.
+//
+// Anyone who can update the object can change its binding and its external name. Both give access to
+// the Teams of the namespace only.
+type binding struct {
+	// Child is the uid of the object. A binding that was copied from another object is ignored.
+	Child types.UID `json:"child"`
+	// Team is the uid of the Team object that the item was created in.
+	Team types.UID `json:"team"`
+	// Incarnation is that of the team's credential. It changes if the team is created again, for
+	// example on a server that was reset.
+	Incarnation string `json:"incarnation"`
+	// Name and Detail of the item, as in identity.Item.
+	Name   string `json:"name,omitempty"`
+	Detail string `json:"detail,omitempty"`
+	// Sent are the Values that the provider sent last, and Stored those that the server returned.
+	// Both are empty if they are equal.
+	Sent   []string `json:"sent,omitempty"`
+	Stored []string `json:"stored,omitempty"`
+}
+
+// bindingOf returns the binding of an object, or nil.
+func bindingOf(o client.Object) *binding {
+	b := &binding{}
+	if json.Unmarshal([]byte(o.GetAnnotations()[annotationBinding]), b) != nil || b.Child != o.GetUID() {
+		return nil
+	}
+	return b
+}
+
+// created reports whether an object may have an item on the server.
+func created(o client.Object) bool { return bindingOf(o) != nil || meta.GetExternalName(o) != "" }
+
+// referenceOf returns the stored reference to the item of an object. It returns a StopError if the
+// external name is not an id.
+func referenceOf(o client.Object, t *Team) (identity.Reference, error) {
+	id, err := identity.ExternalID(o)
+	b := bindingOf(o)
+	if b == nil || err != nil {
+		return identity.Reference{ID: id, TrustID: true}, err
+	}
+	ref := identity.Reference{ID: id, Name: b.Name, TrustID: b.Incarnation == t.incarnation}
+	if id == 0 && ref.TrustID {
+		ref.Unfinished = &identity.Item{Name: b.Name, Detail: b.Detail}
+	}
+	return ref, nil
+}
+
+// upToDate reports whether the server has the wanted values, or has stored them in another form.
+func (b *binding) upToDate(want, stored Item) bool {
+	return slices.Equal(want.Values, stored.Values) || (b != nil && slices.Equal(b.Sent, want.Values) && slices.Equal(b.Stored, stored.Values))
+}
+
+// newBinding returns the binding of a create.
+func newBinding(mg setup.Object, t *Team, want Item) *binding {
+	return &binding{Child: mg.GetUID(), Team: t.Object.GetUID(), Incarnation: t.incarnation, Name: want.Name, Detail: want.Detail}
+}
+
+// updated returns the binding after the wanted values were sent to the server.
+func (b *binding) updated(mg setup.Object, t *Team, want, stored Item) *binding {
+	n := newBinding(mg, t, want)
+	if b != nil {
+		n.Detail = b.Detail // Only a create needs it, so it is not updated.
+	}
+	if !slices.Equal(want.Values, stored.Values) {
+		n.Sent, n.Stored = want.Values, stored.Values
+	}
+	return n
+}
+
+// save writes the annotations of a binding and an external name, and removes those that are empty.
+// It returns a conflict if the object has changed, so that an outdated object from the cache does
+// not replace newer annotations.
+func save(ctx context.Context, kube client.Client, mg setup.Object, b *binding, externalName string) error {
+	patched := mg.DeepCopyObject().(client.Object) // The response must not replace the caller's status.
+	meta.RemoveAnnotations(patched, annotationBinding, meta.AnnotationKeyExternalName)
+	if b != nil {
+		encoded, _ := json.Marshal(b) // It has no type that can fail.
+		meta.AddAnnotations(patched, map[string]string{annotationBinding: string(encoded)})
+	}
+	if externalName != "" {
+		meta.SetExternalName(patched, externalName)
+	}
+	if err := kube.Patch(ctx, patched, client.MergeFromWithOptions(mg, client.MergeFromWithOptimisticLock{})); err != nil {
+		return fmt.Errorf("cannot update annotations: %w", err)
+	}
+	mg.SetAnnotations(patched.GetAnnotations())
+	mg.SetResourceVersion(patched.GetResourceVersion())
+	return nil
+}
