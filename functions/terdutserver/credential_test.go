@@ -42,7 +42,10 @@ func TestDatabaseCredential(t *testing.T) {
 		"Refreshed":      {reason: "Only the metadata of the Secret has changed.", check: metadata, want: "TRUE Available: "},
 		"Changed":        {reason: "The Secret has changed.", check: changedAt(changed1), restart: changed1, want: waits, notReady: true},
 		"ChangedJustNow": {reason: "The Secret can change again.", check: changedAt("2026-01-02T03:03:55Z"), want: waits, notReady: true},
-		"Restarted":      {reason: "The replicas were restarted for this change.", check: changedAt(changed1), deployment: restartedFor(changed1), restart: changed1, want: "TRUE Available: "},
+		"Restarted": {
+			reason: "The replicas were restarted for this change.", check: changedAt(changed1), deployment: restartedFor(changed1), restart: changed1,
+			want: "TRUE Available: ",
+		},
 		"Rolling": {
 			reason: "A replica with the previous credential still exists.", check: changedAt(changed1), restart: changed1, want: waits, notReady: true,
 			deployment: func(o map[string]any) { restartedFor(changed1)(o); rolling(o) },
@@ -152,8 +155,10 @@ func TestDatabaseCredentialFirst(t *testing.T) {
 		want   []string
 		server string // ServerReady.
 	}{
-		"Seen":  {reason: "The Secret exists.", check: observed(wantCheck(), seen("db")), want: starts},
-		"Stale": {reason: "The status is about an older generation.", check: observed(wantCheck(), seen("db"), with("metadata.generation", 2)), want: []string{credential}},
+		"Seen": {reason: "The Secret exists.", check: observed(wantCheck(), seen("db")), want: starts},
+		"Stale": {
+			reason: "The status is about an older generation.", check: observed(wantCheck(), seen("db"), with("metadata.generation", 2)), want: []string{credential},
+		},
 		"Another": {
 			reason: "The status is about another Secret.", check: observed(checkOf("other", "password"), seen("other")), want: []string{credential},
 		},
@@ -161,8 +166,11 @@ func TestDatabaseCredentialFirst(t *testing.T) {
 			reason: "The replicas would restart after the Secret is created.", check: observed(wantCheck(), said("SecretExists", "False", "SecretNotFound", "x", 1)),
 			want: []string{credential}, server: `FALSE NotFound: The server starts when Secret "db" with the password of its database exists.`,
 		},
-		"NotApproved": {reason: "An administrator has not approved the check.", check: observed(wantCheck(), said("SecretExists", "Unknown", "AccessNotApproved", "x", 1)), want: starts},
-		"Gone":        {reason: "The Tenant is not ready any more.", spec: tenant, check: observed(wantCheck(), seen("db")), want: []string{credential}},
+		"NotApproved": {
+			reason: "An administrator has not approved the check.", check: observed(wantCheck(), said("SecretExists", "Unknown", "AccessNotApproved", "x", 1)),
+			want: starts,
+		},
+		"Gone": {reason: "The Tenant is not ready any more.", spec: tenant, check: observed(wantCheck(), seen("db")), want: []string{credential}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -53,7 +53,8 @@ func tenantDatabase(owner, ca string) *structpb.Struct {
 	return object(map[string]any{
 		"apiVersion": "postgresql.terdut.ryuvia.com/v1alpha1", "kind": "PGDatabase",
 		"metadata": map[string]any{
-			"namespace": "ops", "name": "db-1", "ownerReferences": []any{map[string]any{"uid": owner, "controller": true, "kind": "Tenant", "name": "db", "apiVersion": "v"}},
+			"namespace": "ops", "name": "db-1",
+			"ownerReferences": []any{map[string]any{"uid": owner, "controller": true, "kind": "Tenant", "name": "db", "apiVersion": "v"}},
 		},
 		"status": map[string]any{"atProvider": map[string]any{"consumer": consumer}},
 	})
@@ -70,8 +71,10 @@ func zalando(mods ...mod) *structpb.Struct {
 func cnpg(mods ...mod) *structpb.Struct {
 	return object(map[string]any{
 		"apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": map[string]any{"namespace": "ops", "name": "pg"},
-		"spec":   map[string]any{"instances": 1},
-		"status": map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": "True", "reason": "ClusterIsReady", "lastTransitionTime": "2026-01-02T03:04:05Z"}}},
+		"spec": map[string]any{"instances": 1},
+		"status": map[string]any{
+			"conditions": []any{map[string]any{"type": "Ready", "status": "True", "reason": "ClusterIsReady", "lastTransitionTime": "2026-01-02T03:04:05Z"}},
+		},
 	}, mods...)
 }
 
@@ -133,7 +136,9 @@ func TestDatabase(t *testing.T) {
 			want: &connection{DSN: dsn}, conditionReason: "Available",
 		},
 		"TenantNotAsked": {reason: "Crossplane has not fetched the Tenant yet.", database: tenant, required: allFree(), conditionReason: "Waiting"},
-		"TenantMissing":  {reason: "The object does not exist.", database: tenant, required: withRequired(allFree(), "database-tenant", found()), conditionReason: "NotFound"},
+		"TenantMissing": {
+			reason: "The object does not exist.", database: tenant, required: withRequired(allFree(), "database-tenant", found()), conditionReason: "NotFound",
+		},
 		"TenantNotReady": {
 			reason: "The Tenant is not Ready.", database: tenant, conditionReason: "Waiting",
 			required: both(readyTenant(with("status.conditions", []any{})), tenantDatabase("tenant-uid", "")),
@@ -149,7 +154,9 @@ func TestDatabase(t *testing.T) {
 		"TenantWithCA": {
 			reason: "The CA certificates are in the Tenant's Secret.", database: tenant, conditionReason: "Available",
 			required: both(readyTenant(), tenantDatabase("tenant-uid", "PEM")),
-			want:     &connection{DSN: tenantDSN, UserKey: "username", Secret: "db-db", Key: "password", RootCert: "/etc/terdut-server/database/ca.crt", CASecret: "db-db"},
+			want: &connection{
+				DSN: tenantDSN, UserKey: "username", Secret: "db-db", Key: "password", RootCert: "/etc/terdut-server/database/ca.crt", CASecret: "db-db",
+			},
 		},
 		"TenantClaim": {
 			reason: "The composite of the claim controls the PGDatabase.", database: tenant, conditionReason: "Available",
@@ -167,7 +174,9 @@ func TestDatabase(t *testing.T) {
 		"Zalando": {
 			reason: "The cluster has one database. The names follow the operator's conventions.", database: cluster(map[string]any{"name": "pg"}),
 			required: withRequired(allFree(), "database-cluster", found(zalando())), conditionReason: "Available",
-			want: &connection{DSN: "postgres://on_call@pg.ops.svc:5432/oncall?sslmode=require", Secret: "on-call.pg.credentials.postgresql.acid.zalan.do", Key: "password"},
+			want: &connection{
+				DSN: "postgres://on_call@pg.ops.svc:5432/oncall?sslmode=require", Secret: "on-call.pg.credentials.postgresql.acid.zalan.do", Key: "password",
+			},
 		},
 		"ZalandoStarting": {
 			reason: "The cluster is not ready.", database: cluster(map[string]any{"name": "pg"}), conditionReason: "Waiting",
@@ -185,14 +194,18 @@ func TestDatabase(t *testing.T) {
 			required: withRequired(allFree(), "database-cluster", found(zalando(with("spec.databases", map[string]any{"a": "x", "b": "y"})))),
 			want:     &connection{DSN: "postgres://y@pooler.ops.svc:5432/b?sslmode=require", Secret: "own", Key: "pw"},
 		},
-		"ClusterMissing": {reason: "The object does not exist.", database: cluster(map[string]any{"name": "pg"}), required: withRequired(allFree(), "database-cluster", found()), conditionReason: "NotFound"},
+		"ClusterMissing": {
+			reason: "The object does not exist.", database: cluster(map[string]any{"name": "pg"}),
+			required: withRequired(allFree(), "database-cluster", found()), conditionReason: "NotFound",
+		},
 		"CloudNativePG": {
 			reason: "The names follow the operator's defaults.", database: cluster(map[string]any{"name": "pg", "kind": "Cluster"}), conditionReason: "Available",
 			required: withRequired(allFree(), "database-cluster", found(cnpg())),
 			want:     &connection{DSN: "postgres://app@pg-rw.ops.svc:5432/app?sslmode=require", Secret: "pg-app", Key: "password"},
 		},
 		"CloudNativePGNamed": {
-			reason: "The cluster names its database, the owner and the Secret.", database: cluster(map[string]any{"name": "pg", "kind": "Cluster"}), conditionReason: "Available",
+			reason: "The cluster names its database, the owner and the Secret.", database: cluster(map[string]any{"name": "pg", "kind": "Cluster"}),
+			conditionReason: "Available",
 			required: withRequired(allFree(), "database-cluster", found(cnpg(with("spec.bootstrap.initdb", map[string]any{
 				"database": "oncall", "owner": "oc", "secret": map[string]any{"name": "oc-login"},
 			})))),
@@ -228,8 +241,9 @@ func TestDatabase(t *testing.T) {
 func TestDatabaseLater(t *testing.T) {
 	tenant := with("spec.database", map[string]any{"tenantRef": map[string]any{"name": "db"}})
 	check := observed(checkOf("db-db", "password"), seen("db-db"))
-	first := run(t, request(xr(tenant), map[string]*structpb.Struct{credential: check}, withRequired(withRequired(allFree(), "database-tenant", found(readyTenant())),
-		"database-tenant-database", found(tenantDatabase("tenant-uid", "PEM")))))
+	first := run(t, request(xr(tenant), map[string]*structpb.Struct{credential: check},
+		withRequired(withRequired(allFree(), "database-tenant", found(readyTenant())),
+			"database-tenant-database", found(tenantDatabase("tenant-uid", "PEM")))))
 	running := first.GetDesired().GetResources()["deployment"].GetResource()
 	e := everything()
 	e["deployment"], e[credential] = observed(running, rolledOut), check
@@ -274,9 +288,12 @@ func TestRequirements(t *testing.T) {
 		required map[string]*fnv1.Resources
 		want     map[string]*fnv1.ResourceSelector
 	}{
-		"DSN":         {database: func(map[string]any) {}},
-		"Tenant":      {database: tenantRef, want: map[string]*fnv1.ResourceSelector{"database-tenant": tenant}},
-		"TenantReady": {database: tenantRef, required: map[string]*fnv1.Resources{"database-tenant": found(readyTenant())}, want: map[string]*fnv1.ResourceSelector{"database-tenant": tenant, "database-tenant-database": inside}},
+		"DSN":    {database: func(map[string]any) {}},
+		"Tenant": {database: tenantRef, want: map[string]*fnv1.ResourceSelector{"database-tenant": tenant}},
+		"TenantReady": {
+			database: tenantRef, required: map[string]*fnv1.Resources{"database-tenant": found(readyTenant())},
+			want: map[string]*fnv1.ResourceSelector{"database-tenant": tenant, "database-tenant-database": inside},
+		},
 		"TenantClaim": {
 			database: tenantRef, required: map[string]*fnv1.Resources{"database-tenant": found(claimedTenant())},
 			want: map[string]*fnv1.ResourceSelector{"database-tenant": tenant, "database-tenant-database": behind},

@@ -66,23 +66,29 @@ func TestDeployment(t *testing.T) {
 				with("spec.securityContext", map[string]any{"runAsUser": 1000, "runAsGroup": 1001, "fsGroup": 1002, "readOnlyRootFilesystem": false})(o)
 			},
 			want: wantDeployment(
-				container("command", []any{"/bin/server"}), container("args", []any{"--listen", "$(TERDUT_LISTEN_ADDR)"}), container("securityContext", wantSecurityContext(false)),
+				container("command", []any{"/bin/server"}), container("args", []any{"--listen", "$(TERDUT_LISTEN_ADDR)"}),
+				container("securityContext", wantSecurityContext(false)),
 				pod("securityContext", map[string]any{
 					"runAsNonRoot": true, "runAsUser": 1000, "runAsGroup": 1001, "fsGroup": 1002, "seccompProfile": map[string]any{"type": "RuntimeDefault"},
 				}),
 			),
 		},
-		"Hostname": {spec: with("spec.networking.hostname", "oncall.example.org"), want: wantDeployment(container("env", append(head("https://oncall.example.org"), tail...)))},
+		"Hostname": {
+			spec: with("spec.networking.hostname", "oncall.example.org"), want: wantDeployment(container("env", append(head("https://oncall.example.org"), tail...))),
+		},
 		"Alerts": {
 			spec: func(o map[string]any) {
 				with("spec.sweeper", map[string]any{"staleAfter": "6h", "archiveAfter": "168h"})(o)
 				with("spec.deadman", map[string]any{"matchers": "alertname=Watchdog", "timeout": "15m", "severity": "critical"})(o)
-				with("spec.notify", map[string]any{"ntfyURL": "http://ntfy", "fallbackTopic": "", "repeatEvery": "15m", "tokenSecretRef": map[string]any{"name": "ntfy", "key": "token"}})(o)
+				with("spec.notify", map[string]any{
+					"ntfyURL": "http://ntfy", "fallbackTopic": "", "repeatEvery": "15m", "tokenSecretRef": map[string]any{"name": "ntfy", "key": "token"},
+				})(o)
 			},
 			want: wantDeployment(container("env", append(append(append(append([]any{}, inside...),
 				env("TERDUT_SWEEPER_STALE_AFTER", "6h", "TERDUT_SWEEPER_ARCHIVE_AFTER", "168h", "TERDUT_DEADMAN_MATCHERS", "alertname=Watchdog",
 					"TERDUT_DEADMAN_TIMEOUT", "15m", "TERDUT_DEADMAN_SEVERITY", "critical", "TERDUT_NTFY_URL", "http://ntfy")...),
-				append(append([]any{map[string]any{"name": "TERDUT_NTFY_FALLBACK_TOPIC"}}, env("TERDUT_NTFY_REPEAT_EVERY", "15m")...), secretEnv("TERDUT_NTFY_TOKEN", "ntfy", "token"))...), tail...))),
+				append(append([]any{map[string]any{"name": "TERDUT_NTFY_FALLBACK_TOPIC"}}, env("TERDUT_NTFY_REPEAT_EVERY", "15m")...),
+					secretEnv("TERDUT_NTFY_TOKEN", "ntfy", "token"))...), tail...))),
 		},
 		"OIDC": {
 			spec: with("spec.oidc", map[string]any{
@@ -154,18 +160,34 @@ func TestRoute(t *testing.T) {
 		says     string
 		ready    fnv1.Ready
 	}{
-		"Made":     {reason: "The route is created after the bootstrap.", listener: "infra/gw", want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
-		"Section":  {reason: "The spec names a listener of the Gateway.", listener: "infra/gw/https", want: want(section), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
-		"Silent":   {reason: "The route has no status.", listener: "infra/gw", observed: []mod{}, want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
-		"Accepted": {reason: "The Gateway accepts the route.", listener: "infra/gw", observed: []mod{says("Accepted", "True", "ResolvedRefs", "True")}, want: want(parent), says: "TRUE Available: ", ready: fnv1.Ready_READY_TRUE},
-		"Half":     {reason: "The Gateway has not resolved the Service.", listener: "infra/gw", observed: []mod{says("Accepted", "True")}, want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE},
+		"Made": {
+			reason: "The route is created after the bootstrap.", listener: "infra/gw", want: want(parent),
+			says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE,
+		},
+		"Section": {
+			reason: "The spec names a listener of the Gateway.", listener: "infra/gw/https", want: want(section),
+			says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE,
+		},
+		"Silent": {
+			reason: "The route has no status.", listener: "infra/gw", observed: []mod{}, want: want(parent),
+			says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE,
+		},
+		"Accepted": {
+			reason: "The Gateway accepts the route.", listener: "infra/gw", observed: []mod{says("Accepted", "True", "ResolvedRefs", "True")},
+			want: want(parent), says: "TRUE Available: ", ready: fnv1.Ready_READY_TRUE,
+		},
+		"Half": {
+			reason: "The Gateway has not resolved the Service.", listener: "infra/gw", observed: []mod{says("Accepted", "True")}, want: want(parent),
+			says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE,
+		},
 		"Rejected": {
 			reason: "The Gateway rejects the route.", listener: "infra/gw", observed: []mod{says("Accepted", "False")}, want: want(parent),
 			says: `FALSE RouteRejected: The Gateway does not accept HTTPRoute "` + name + `": NoMatchingParent. See its status.`, ready: fnv1.Ready_READY_FALSE,
 		},
 		"Stale": {
-			reason: "The status is about an older generation.", listener: "infra/gw", observed: []mod{says("Accepted", "True", "ResolvedRefs", "True"), with("metadata.generation", 2)},
-			want: want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE,
+			reason: "The status is about an older generation.", listener: "infra/gw",
+			observed: []mod{says("Accepted", "True", "ResolvedRefs", "True"), with("metadata.generation", 2)},
+			want:     want(parent), says: "FALSE Waiting: Waiting until the Gateway accepts the route.", ready: fnv1.Ready_READY_FALSE,
 		},
 	}
 	for n, tc := range cases {
@@ -215,14 +237,17 @@ func TestRouteWaitsForBootstrap(t *testing.T) {
 
 // TestAccess verifies the Bootstrap and the ProviderConfig for optional fields of the spec.
 func TestAccess(t *testing.T) {
-	selector := map[string]any{"matchLabels": map[string]any{"team": "yes"}, "matchExpressions": []any{map[string]any{"key": "k", "operator": "In", "values": []any{"a", "b"}}}}
+	selector := map[string]any{
+		"matchLabels": map[string]any{"team": "yes"}, "matchExpressions": []any{map[string]any{"key": "k", "operator": "In", "values": []any{"a", "b"}}},
+	}
 	rsp := run(t, request(xr(
 		with("spec.admin.keySecretRef", map[string]any{"name": "admin", "key": "key"}),
 		with("spec.deletionPolicy", "Delete"),
 		with("spec.allowedTeams.namespaces", map[string]any{"from": "Selector", "selector": selector}),
 	), everything(), nil))
 	want := map[string]*structpb.Struct{
-		"bootstrap":       wantBootstrap(with("spec.forProvider.adminKeySecretRef", map[string]any{"name": "admin", "key": "key"}), with("spec.forProvider.deletionPolicy", "Delete")),
+		"bootstrap": wantBootstrap(with("spec.forProvider.adminKeySecretRef", map[string]any{"name": "admin", "key": "key"}),
+			with("spec.forProvider.deletionPolicy", "Delete")),
 		"provider-config": wantConfig(with("spec.allowedTeams.namespaces", map[string]any{"from": "Selector", "selector": selector})),
 	}
 	for resource, w := range want {

@@ -100,8 +100,10 @@ func (s step) response() *fnv1.RunFunctionResponse {
 		head, message, _ := strings.Cut(text, ": ")
 		fields := strings.FieldsFunc(head, func(r rune) bool { return r == '=' || r == ' ' })
 		c := &fnv1.Condition{
-			Type:   fields[0],
-			Status: map[string]fnv1.Status{"True": fnv1.Status_STATUS_CONDITION_TRUE, "False": fnv1.Status_STATUS_CONDITION_FALSE, "Unknown": fnv1.Status_STATUS_CONDITION_UNKNOWN}[fields[1]],
+			Type: fields[0],
+			Status: map[string]fnv1.Status{
+				"True": fnv1.Status_STATUS_CONDITION_TRUE, "False": fnv1.Status_STATUS_CONDITION_FALSE, "Unknown": fnv1.Status_STATUS_CONDITION_UNKNOWN,
+			}[fields[1]],
 			Reason: fields[2],
 			Target: fnv1.Target_TARGET_COMPOSITE_AND_CLAIM.Enum(),
 		}
@@ -223,7 +225,8 @@ func TestRunFunction(t *testing.T) {
 		},
 		"Starting": {
 			reason: "The provider's account waits for the replicas.",
-			req:    request(xr(), merge(merge(seen, running), map[string]*structpb.Struct{"deployment": observed(wantDeployment())}), free("bootstrap", "provider-config")),
+			req: request(xr(), merge(merge(seen, running), map[string]*structpb.Struct{"deployment": observed(wantDeployment())}),
+				free("bootstrap", "provider-config")),
 			want: step{
 				resources: workload, ready: []string{credential, "service"}, status: status(0, false),
 				conditions: []string{databaseAvailable, notStarted, starting, noAccount, noTeams, because(starting)},
@@ -277,7 +280,8 @@ func TestRunFunction(t *testing.T) {
 		},
 		"Problem": {
 			reason: "The TerdutServer has the problem of its team.",
-			req:    request(xr(), changed(everything(), terdutTeam, said("TeamReady", "False", "UnknownUser", `EscalationPolicy "x": no user alice.`, 0), said("Ready", "False", "Creating", "", 0)), nil),
+			req: request(xr(), changed(everything(), terdutTeam, said("TeamReady", "False", "UnknownUser", `EscalationPolicy "x": no user alice.`, 0),
+				said("Ready", "False", "Creating", "", 0)), nil),
 			want: step{
 				resources: all, ready: []string{credential, "deployment", "service", "bootstrap", "provider-config"}, status: status(7, false, credentials...),
 				conditions: []string{

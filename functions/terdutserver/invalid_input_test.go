@@ -19,20 +19,25 @@ func TestBrokenInput(t *testing.T) {
 		required map[string]*fnv1.Resources
 		want     string
 	}{
-		"Nothing":      {want: "composite: metadata.name: required"},
-		"NoUID":        {xr: xr(without("metadata.uid")), want: "composite: metadata.uid: required"},
-		"NoNamespace":  {xr: xr(without("metadata.namespace")), want: "composite: spec.claimRef: required for a cluster-scoped composite resource"},
-		"NoSpec":       {xr: xr(without("spec")), want: "composite: spec: required, and must be an object"},
-		"NullSpec":     {xr: xr(with("spec", nil)), want: "composite: spec: required, and must be an object"},
-		"Unknown":      {xr: xr(with("spec.imgae", "x")), want: "composite: spec.imgae: unknown field"},
-		"TeamUnknown":  {xr: orders(with("spec.oidc.group", "x")), want: "composite: spec.oidc.group: unknown field"},
-		"FieldType":    {xr: xr(with("spec.replicas", "two")), want: "composite: spec.replicas: must be an integer of 32 bits, not string"},
-		"TeamType":     {xr: orders(with("spec.integrations", "x")), want: "composite: spec.integrations: must be an array, not string"},
-		"NoDatabase":   {xr: xr(with("spec.database", map[string]any{})), want: "composite: spec.database: set exactly one of dsn, postgresClusterRef and tenantRef"},
-		"Kind":         {xr: orders(), observed: changed(allReady(), team, with("kind", "ConfigMap")), want: `observed resource "team/orders": kind: must be Team`},
-		"Empty":        {xr: xr(), observed: map[string]*structpb.Struct{"bootstrap": nil}, want: `observed resource "bootstrap": kind: must be Bootstrap`},
-		"Status":       {xr: orders(), observed: changed(allReady(), team, with("status", []any{1})), want: `observed resource "team/orders": status: must be an object, not array`},
-		"TenantStatus": {xr: xr(tenant), required: map[string]*fnv1.Resources{"database-tenant": found(readyTenant(with("status.port", "x")))}, want: `required resource "database-tenant": status.port: must be an integer of 32 bits, not string`},
+		"Nothing":     {want: "composite: metadata.name: required"},
+		"NoUID":       {xr: xr(without("metadata.uid")), want: "composite: metadata.uid: required"},
+		"NoNamespace": {xr: xr(without("metadata.namespace")), want: "composite: spec.claimRef: required for a cluster-scoped composite resource"},
+		"NoSpec":      {xr: xr(without("spec")), want: "composite: spec: required, and must be an object"},
+		"NullSpec":    {xr: xr(with("spec", nil)), want: "composite: spec: required, and must be an object"},
+		"Unknown":     {xr: xr(with("spec.imgae", "x")), want: "composite: spec.imgae: unknown field"},
+		"TeamUnknown": {xr: orders(with("spec.oidc.group", "x")), want: "composite: spec.oidc.group: unknown field"},
+		"FieldType":   {xr: xr(with("spec.replicas", "two")), want: "composite: spec.replicas: must be an integer of 32 bits, not string"},
+		"TeamType":    {xr: orders(with("spec.integrations", "x")), want: "composite: spec.integrations: must be an array, not string"},
+		"NoDatabase":  {xr: xr(with("spec.database", map[string]any{})), want: "composite: spec.database: set exactly one of dsn, postgresClusterRef and tenantRef"},
+		"Kind":        {xr: orders(), observed: changed(allReady(), team, with("kind", "ConfigMap")), want: `observed resource "team/orders": kind: must be Team`},
+		"Empty":       {xr: xr(), observed: map[string]*structpb.Struct{"bootstrap": nil}, want: `observed resource "bootstrap": kind: must be Bootstrap`},
+		"Status": {
+			xr: orders(), observed: changed(allReady(), team, with("status", []any{1})), want: `observed resource "team/orders": status: must be an object, not array`,
+		},
+		"TenantStatus": {
+			xr: xr(tenant), required: map[string]*fnv1.Resources{"database-tenant": found(readyTenant(with("status.port", "x")))},
+			want: `required resource "database-tenant": status.port: must be an integer of 32 bits, not string`,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rsp := run(t, request(tc.xr, tc.observed, tc.required))

@@ -86,7 +86,8 @@ func settled(t *testing.T, xr *structpb.Struct) map[string]*structpb.Struct {
 // controllers are done.
 func applied(rsp *fnv1.RunFunctionResponse) map[string]*structpb.Struct {
 	accepted := []any{map[string]any{"conditions": []any{
-		map[string]any{"type": "Accepted", "status": "True", "observedGeneration": 1}, map[string]any{"type": "ResolvedRefs", "status": "True", "observedGeneration": 1},
+		map[string]any{"type": "Accepted", "status": "True", "observedGeneration": 1},
+		map[string]any{"type": "ResolvedRefs", "status": "True", "observedGeneration": 1},
 	}}}
 	status := map[string]mod{
 		"Deployment": rolledOut, "Service": func(map[string]any) {}, "SecretCheck": seen("db"), "Bootstrap": bootstrapped, "ProviderConfig": yes(1, "Healthy"),

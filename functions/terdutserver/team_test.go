@@ -71,18 +71,24 @@ func TestTerdutTeam(t *testing.T) {
 			reason:   "The server does not allow teams of this namespace.",
 			observed: changed(allReady(), "team/orders", said("Ready", "False", "RefNotPermitted", "No consent.", 1)),
 			want: step{
-				ready:      slices.DeleteFunc(slices.Clone(all), func(r string) bool { return r == "team/orders" }),
-				status:     map[string]any{"observedGeneration": 1, "teamID": 7, "integrations": integrations(true)},
-				conditions: []string{`TeamReady=False RefNotPermitted: Team "orders-e398e55b1e": No consent.`, because(`TeamReady=False RefNotPermitted: Team "orders-e398e55b1e": No consent.`)},
+				ready:  slices.DeleteFunc(slices.Clone(all), func(r string) bool { return r == "team/orders" }),
+				status: map[string]any{"observedGeneration": 1, "teamID": 7, "integrations": integrations(true)},
+				conditions: []string{
+					`TeamReady=False RefNotPermitted: Team "orders-e398e55b1e": No consent.`,
+					because(`TeamReady=False RefNotPermitted: Team "orders-e398e55b1e": No consent.`),
+				},
 			},
 		},
 		"Paused": {
 			reason:   "A user has paused the policy.",
 			observed: changed(allReady(), "policy/orders", said("Synced", "False", "ReconcilePaused", "", 1)),
 			want: step{
-				ready:      slices.DeleteFunc(slices.Clone(all), func(r string) bool { return r == "policy/orders" }),
-				status:     map[string]any{"observedGeneration": 1, "teamID": 7, "integrations": integrations(true)},
-				conditions: []string{`TeamReady=False ReconcilePaused: EscalationPolicy "orders-75cee568ab" is not Synced; see its conditions.`, because(`TeamReady=False ReconcilePaused: EscalationPolicy "orders-75cee568ab" is not Synced; see its conditions.`)},
+				ready:  slices.DeleteFunc(slices.Clone(all), func(r string) bool { return r == "policy/orders" }),
+				status: map[string]any{"observedGeneration": 1, "teamID": 7, "integrations": integrations(true)},
+				conditions: []string{
+					`TeamReady=False ReconcilePaused: EscalationPolicy "orders-75cee568ab" is not Synced; see its conditions.`,
+					because(`TeamReady=False ReconcilePaused: EscalationPolicy "orders-75cee568ab" is not Synced; see its conditions.`),
+				},
 			},
 		},
 	}

@@ -30,7 +30,8 @@ func newWorld(t *testing.T) *world {
 	w.keys["Instance"] = w.want(201, "POST", "/api/service-accounts", w.keys["Admin"], `{"name":"provider","scope":"instance"}`).get(t, "key", "key")
 	for i, team := range []string{"Own", "Other"} {
 		w.want(201, "POST", "/api/teams", w.keys["Instance"], fmt.Sprintf(`{"name":%q}`, team))
-		w.keys[team] = w.want(201, "POST", "/api/service-accounts", w.keys["Instance"], fmt.Sprintf(`{"name":%q,"scope":"team","team_id":%d}`, team, i+1)).get(t, "key", "key")
+		w.keys[team] = w.want(201, "POST", "/api/service-accounts", w.keys["Instance"],
+			fmt.Sprintf(`{"name":%q,"scope":"team","team_id":%d}`, team, i+1)).get(t, "key", "key")
 	}
 	w.want(201, "POST", "/api/teams/1/deadman/switches", w.keys["Own"], `{"matcher":"b=2, a=1","timeout":"90s","severity":"critical"}`)
 	w.want(201, "POST", "/api/teams/1/integrations", w.keys["Own"], `{"kind":"alertmanager","name":"prod"}`)
@@ -121,14 +122,18 @@ func TestRules(t *testing.T) {
 		"AccountTwice":       {"Names of accounts are unique", "Instance", "POST /api/service-accounts", `{"name":"provider","scope":"instance"}`, 409},
 		"AccountNoTeam":      {"A team-scoped account needs a team", "Instance", "POST /api/service-accounts", `{"name":"x","scope":"team"}`, 400},
 		"AccountScope":       {"Scopes are two", "Instance", "POST /api/service-accounts", `{"name":"x","scope":"all"}`, 400},
-		"SwitchTwice":        {"Names of switches are not unique", "Own", "POST /api/teams/1/deadman/switches", `{"name":"a=1,b=2","matcher":"a=1","timeout":"1m"}`, 201},
-		"SwitchTimeout":      {"Whole seconds", "Own", "POST /api/teams/1/deadman/switches", `{"matcher":"a=1","timeout":"1ms"}`, 400},
-		"SwitchMatcher":      {"A matcher has labels", "Own", "POST /api/teams/1/deadman/switches", `{"matcher":"a","timeout":"1m"}`, 400},
-		"PolicyUser":         {"Users exist", "Own", "PUT /api/teams/1/escalation", `{"levels":[{"timeout":"1m","targets":[{"kind":"user","user_id":9}]}]}`, 400},
-		"PolicyKind":         {"Kinds are two", "Own", "PUT /api/teams/1/escalation", `{"levels":[{"timeout":"1m","targets":[{"kind":"team"}]}]}`, 400},
-		"PolicyUsername":     {"There is no username", "Own", "PUT /api/teams/1/escalation", `{"levels":[{"timeout":"1m","targets":[{"kind":"user","username":"root"}]}]}`, 400},
-		"IntegrationKind":    {"One kind", "Own", "POST /api/teams/1/integrations", `{"kind":"x","name":"n"}`, 400},
-		"NotJSON":            {"Bodies are JSON", "Instance", "POST /api/teams", `name=x`, 400},
+		"SwitchTwice": {
+			"Names of switches are not unique", "Own", "POST /api/teams/1/deadman/switches", `{"name":"a=1,b=2","matcher":"a=1","timeout":"1m"}`, 201,
+		},
+		"SwitchTimeout": {"Whole seconds", "Own", "POST /api/teams/1/deadman/switches", `{"matcher":"a=1","timeout":"1ms"}`, 400},
+		"SwitchMatcher": {"A matcher has labels", "Own", "POST /api/teams/1/deadman/switches", `{"matcher":"a","timeout":"1m"}`, 400},
+		"PolicyUser":    {"Users exist", "Own", "PUT /api/teams/1/escalation", `{"levels":[{"timeout":"1m","targets":[{"kind":"user","user_id":9}]}]}`, 400},
+		"PolicyKind":    {"Kinds are two", "Own", "PUT /api/teams/1/escalation", `{"levels":[{"timeout":"1m","targets":[{"kind":"team"}]}]}`, 400},
+		"PolicyUsername": {
+			"There is no username", "Own", "PUT /api/teams/1/escalation", `{"levels":[{"timeout":"1m","targets":[{"kind":"user","username":"root"}]}]}`, 400,
+		},
+		"IntegrationKind": {"One kind", "Own", "POST /api/teams/1/integrations", `{"kind":"x","name":"n"}`, 400},
+		"NotJSON":         {"Bodies are JSON", "Instance", "POST /api/teams", `name=x`, 400},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -168,7 +173,8 @@ func TestKeysAreShownOnce(t *testing.T) {
 
 	everything := ""
 	for _, path := range []string{
-		"/api/users", "/api/service-accounts", "/api/service-accounts/1/keys", "/api/teams", "/api/teams/1", "/api/teams/1/integrations", "/api/teams/1/deadman/switches",
+		"/api/users", "/api/service-accounts", "/api/service-accounts/1/keys", "/api/teams", "/api/teams/1", "/api/teams/1/integrations",
+		"/api/teams/1/deadman/switches",
 	} {
 		everything += w.want(200, "GET", path, w.keys["Admin"], "").body
 	}

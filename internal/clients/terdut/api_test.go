@@ -129,7 +129,8 @@ func TestEndpoint(t *testing.T) {
 		}
 	}
 	for in, want := range map[string]string{
-		"HTTPS://Terdut.Example:443/": "https://terdut.example", "http://terdut:80": "http://terdut", "http://[::1]:80/api": "http://[::1]", "http://h:8080": "http://h:8080",
+		"HTTPS://Terdut.Example:443/": "https://terdut.example", "http://terdut:80": "http://terdut", "http://[::1]:80/api": "http://[::1]",
+		"http://h:8080": "http://h:8080",
 	} {
 		if got := newClient(t, in, "").Endpoint(); got != want {
 			t.Errorf("%s: want %q, got %q", in, want, got)

@@ -21,8 +21,10 @@ func TestRateLimited(t *testing.T) {
 		header map[string]string
 		want   terdut.Reason
 	}{
-		"Seconds":     {"429 with seconds", 429, map[string]string{"Retry-After": "30"}, terdut.ReasonRateLimited},
-		"Date":        {"429 with a date", 429, map[string]string{"Retry-After": time.Now().Add(40 * time.Second).UTC().Format(http.TimeFormat)}, terdut.ReasonRateLimited},
+		"Seconds": {"429 with seconds", 429, map[string]string{"Retry-After": "30"}, terdut.ReasonRateLimited},
+		"Date": {
+			"429 with a date", 429, map[string]string{"Retry-After": time.Now().Add(40 * time.Second).UTC().Format(http.TimeFormat)}, terdut.ReasonRateLimited,
+		},
 		"Nothing":     {"429 without more", 429, nil, terdut.ReasonRateLimited},
 		"Unavailable": {"503 with seconds", 503, map[string]string{"Retry-After": "30"}, terdut.ReasonUnavailable},
 	}

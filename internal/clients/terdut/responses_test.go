@@ -55,19 +55,25 @@ func TestResponses(t *testing.T) {
 		"Forbidden":       {"The key has no permission", 403, nil, `{"error":"forbidden"}`, want{terdut.ReasonForbidden, false}},
 		"ForbiddenPage":   {"The response is a page of a firewall", 403, map[string]string{"Content-Type": html}, `<html>`, want{terdut.ReasonNotAPI, true}},
 		"NotFoundPage":    {"The response is a page of a proxy", 404, map[string]string{"Content-Type": html}, `<html>`, want{terdut.ReasonNotAPI, true}},
-		"NotFoundText":    {"The response is a text of a router", 404, map[string]string{"Content-Type": "text/plain"}, "404 page not found\n", want{terdut.ReasonNotAPI, true}},
-		"NotFoundNoBody":  {"Without a body, the response may not be from the API", 404, nil, ``, want{terdut.ReasonNotAPI, true}},
-		"NotFoundOther":   {"JSON of another API", 404, nil, `{"message":"no Route matched with those values"}`, want{terdut.ReasonNotAPI, true}},
-		"NotFoundPosing":  {"A page with the text of an API error", 404, map[string]string{"Content-Type": html}, `{"error":"not found"}`, want{terdut.ReasonNotAPI, true}},
-		"NotFoundNoKey":   {"The API does not accept the key", 404, nil, `{"error":"not found"}`, want{terdut.ReasonNotAPI, true}},
-		"Conflict":        {"The name is taken", 409, nil, `{"error":"team 3 has this name"}`, want{terdut.ReasonConflict, false}},
-		"RateLimited":     {"Too many requests", 429, map[string]string{"Retry-After": "0"}, `slow down`, want{terdut.ReasonRateLimited, false}},
-		"Internal":        {"The server may have acted before it failed", 500, nil, `{"error":"internal error"}`, want{terdut.ReasonUnavailable, true}},
-		"BadGateway":      {"The server behind the proxy may have acted", 502, map[string]string{"Content-Type": html}, `<html>`, want{terdut.ReasonUnavailable, true}},
-		"Unavailable":     {"The result is not known", 503, nil, ``, want{terdut.ReasonUnavailable, true}},
-		"LoginPage":       {"The response is a login page", 200, map[string]string{"Content-Type": html}, `<html>`, want{terdut.ReasonNotAPI, true}},
-		"NotJSON":         {"A success without JSON", 200, map[string]string{"Content-Type": "text/plain"}, `fine`, want{terdut.ReasonNotAPI, true}},
-		"TooLarge":        {"A response without an end", 200, nil, `{"id":1,"x":"` + strings.Repeat("x", 5<<20) + `"}`, want{terdut.ReasonUnavailable, true}},
+		"NotFoundText": {
+			"The response is a text of a router", 404, map[string]string{"Content-Type": "text/plain"}, "404 page not found\n", want{terdut.ReasonNotAPI, true},
+		},
+		"NotFoundNoBody": {"Without a body, the response may not be from the API", 404, nil, ``, want{terdut.ReasonNotAPI, true}},
+		"NotFoundOther":  {"JSON of another API", 404, nil, `{"message":"no Route matched with those values"}`, want{terdut.ReasonNotAPI, true}},
+		"NotFoundPosing": {
+			"A page with the text of an API error", 404, map[string]string{"Content-Type": html}, `{"error":"not found"}`, want{terdut.ReasonNotAPI, true},
+		},
+		"NotFoundNoKey": {"The API does not accept the key", 404, nil, `{"error":"not found"}`, want{terdut.ReasonNotAPI, true}},
+		"Conflict":      {"The name is taken", 409, nil, `{"error":"team 3 has this name"}`, want{terdut.ReasonConflict, false}},
+		"RateLimited":   {"Too many requests", 429, map[string]string{"Retry-After": "0"}, `slow down`, want{terdut.ReasonRateLimited, false}},
+		"Internal":      {"The server may have acted before it failed", 500, nil, `{"error":"internal error"}`, want{terdut.ReasonUnavailable, true}},
+		"BadGateway": {
+			"The server behind the proxy may have acted", 502, map[string]string{"Content-Type": html}, `<html>`, want{terdut.ReasonUnavailable, true},
+		},
+		"Unavailable": {"The result is not known", 503, nil, ``, want{terdut.ReasonUnavailable, true}},
+		"LoginPage":   {"The response is a login page", 200, map[string]string{"Content-Type": html}, `<html>`, want{terdut.ReasonNotAPI, true}},
+		"NotJSON":     {"A success without JSON", 200, map[string]string{"Content-Type": "text/plain"}, `fine`, want{terdut.ReasonNotAPI, true}},
+		"TooLarge":    {"A response without an end", 200, nil, `{"id":1,"x":"` + strings.Repeat("x", 5<<20) + `"}`, want{terdut.ReasonUnavailable, true}},
 	}
 	for name, tc := range cases {
 		for verb, call := range verbs {
@@ -94,8 +100,10 @@ func TestSuccesses(t *testing.T) {
 		body   string
 		want   terdut.Reason
 	}{
-		"CreatedWith200":  {"Every 2xx status is a success", "Create", 200, `{"id":1,"name":"ops"}`, ""},
-		"UnknownFields":   {"Unknown fields are ignored, optional ones may be missing", "Read", 200, `{"id":1,"schedule":{"x":[1]},"created_at":"2026-01-01T00:00:00Z"}`, ""},
+		"CreatedWith200": {"Every 2xx status is a success", "Create", 200, `{"id":1,"name":"ops"}`, ""},
+		"UnknownFields": {
+			"Unknown fields are ignored, optional ones may be missing", "Read", 200, `{"id":1,"schedule":{"x":[1]},"created_at":"2026-01-01T00:00:00Z"}`, "",
+		},
 		"UpdateNoContent": {"The response to an update may have no body", "Update", 204, ``, ""},
 		"UpdateWithBody":  {"The response to an update may have the object", "Update", 200, `{"id":1}`, ""},
 		"DeleteWithBody":  {"The response to a deletion may have a body", "Delete", 200, `{}`, ""},

@@ -161,13 +161,19 @@ func TestNotFoundDetection(t *testing.T) {
 		do     func(*testing.T, *world)
 		want   terdut.Reason
 	}{
-		"Gone":            {"A team that does not exist", func(*testing.T, *world) {}, terdut.ReasonNotFound},
-		"Page":            {"A proxy's page", fault(terdutserver.Fault{Status: 404, ContentType: "text/html", Body: "<html>"}), terdut.ReasonNotAPI},
-		"Text":            {"A router's text", fault(terdutserver.Fault{Status: 404, ContentType: "text/plain", Body: "404 page not found"}), terdut.ReasonNotAPI},
-		"Other":           {"Another API's", fault(terdutserver.Fault{Status: 404, Body: `{"message":"not found"}`}), terdut.ReasonNotAPI},
-		"TextOfOneRoute":  {"The text of a router, although the server accepts the key", fault(terdutserver.Fault{Route: "/api/teams/{team}", Status: 404, ContentType: "text/plain", Body: "404 page not found"}), terdut.ReasonNotAPI},
-		"OtherOfOneRoute": {"Another API, although the server accepts the key", fault(terdutserver.Fault{Route: "/api/teams/{team}", Status: 404, Body: `{"message":"not found"}`}), terdut.ReasonNotAPI},
-		"Gateway":         {"A gateway that always answers the same", fault(terdutserver.Fault{Status: 404, Body: `{"error":"not found"}`}), terdut.ReasonNotAPI},
+		"Gone":  {"A team that does not exist", func(*testing.T, *world) {}, terdut.ReasonNotFound},
+		"Page":  {"A proxy's page", fault(terdutserver.Fault{Status: 404, ContentType: "text/html", Body: "<html>"}), terdut.ReasonNotAPI},
+		"Text":  {"A router's text", fault(terdutserver.Fault{Status: 404, ContentType: "text/plain", Body: "404 page not found"}), terdut.ReasonNotAPI},
+		"Other": {"Another API's", fault(terdutserver.Fault{Status: 404, Body: `{"message":"not found"}`}), terdut.ReasonNotAPI},
+		"TextOfOneRoute": {
+			"The text of a router, although the server accepts the key",
+			fault(terdutserver.Fault{Route: "/api/teams/{team}", Status: 404, ContentType: "text/plain", Body: "404 page not found"}), terdut.ReasonNotAPI,
+		},
+		"OtherOfOneRoute": {
+			"Another API, although the server accepts the key",
+			fault(terdutserver.Fault{Route: "/api/teams/{team}", Status: 404, Body: `{"message":"not found"}`}), terdut.ReasonNotAPI,
+		},
+		"Gateway": {"A gateway that always answers the same", fault(terdutserver.Fault{Status: 404, Body: `{"error":"not found"}`}), terdut.ReasonNotAPI},
 		"Revoked": {"A server that does not accept the key", func(t *testing.T, w *world) {
 			fault(terdutserver.Fault{Route: "/api/teams/{team}", Status: 404, Body: `{"error":"not found"}`})(t, w)
 			check(t, w.admin.DeleteServiceAccountKey(w.ctx, w.account.ID, w.account.Key.ID))
@@ -214,7 +220,9 @@ func TestZeroValues(t *testing.T) {
 	}
 
 	minute := terdut.Duration(time.Minute)
-	full := terdut.EscalationPolicy{RepeatCount: 3, FallbackTopic: "ops", Levels: []terdut.EscalationLevel{{Timeout: minute, Targets: []terdut.EscalationTarget{{Kind: terdut.TargetOnCall}}}}}
+	full := terdut.EscalationPolicy{
+		RepeatCount: 3, FallbackTopic: "ops", Levels: []terdut.EscalationLevel{{Timeout: minute, Targets: []terdut.EscalationTarget{{Kind: terdut.TargetOnCall}}}},
+	}
 	for _, p := range []terdut.EscalationPolicy{full, {Levels: []terdut.EscalationLevel{{Timeout: minute}}}, full, {}} {
 		check(t, w.team.SetEscalationPolicy(w.ctx, w.id, p))
 		if got := must(w.team.EscalationPolicy(w.ctx, w.id))(t); !equal(*got, p) {

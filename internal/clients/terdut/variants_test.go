@@ -22,7 +22,7 @@ func TestVariants(t *testing.T) {
 			k := must(w.instance.CreateServiceAccountKey(w.ctx, w.account.ID))(t)
 			check(t, w.instance.WithToken(k.Key).Verify(w.ctx))
 			keys, err := w.instance.ServiceAccountKeys(w.ctx, w.account.ID)
-			if known := slices.ContainsFunc(keys, func(i terdut.KeyInfo) bool { return i.ID == k.ID }); known == v.NoKeyList || terdut.IsUnsupported(err) != v.NoKeyList {
+			if known := slices.Contains(keys, terdut.KeyInfo{ID: k.ID}); known == v.NoKeyList || terdut.IsUnsupported(err) != v.NoKeyList {
 				t.Errorf("keys %v: %v", keys, err)
 			}
 			check(t, w.instance.DeleteServiceAccountKey(w.ctx, w.account.ID, k.ID))
@@ -45,7 +45,9 @@ func TestVariants(t *testing.T) {
 			if p := must(w.team.EscalationPolicy(w.ctx, w.id))(t); !equal(*p, terdut.EscalationPolicy{}) {
 				t.Errorf("want an empty policy, got %v", p)
 			}
-			policy := terdut.EscalationPolicy{Levels: []terdut.EscalationLevel{{Timeout: terdut.Duration(90 * time.Second), Targets: []terdut.EscalationTarget{{Kind: terdut.TargetOnCall}}}}}
+			policy := terdut.EscalationPolicy{
+				Levels: []terdut.EscalationLevel{{Timeout: terdut.Duration(90 * time.Second), Targets: []terdut.EscalationTarget{{Kind: terdut.TargetOnCall}}}},
+			}
 			check(t, w.team.SetEscalationPolicy(w.ctx, w.id, policy))
 			if p := must(w.team.EscalationPolicy(w.ctx, w.id))(t); !equal(*p, policy) {
 				t.Errorf("want %v, got %v", policy, p)

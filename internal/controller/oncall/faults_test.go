@@ -53,7 +53,9 @@ var calls = map[string][]struct{ method, route string }{
 		{http.MethodGet, "/api/service-accounts/{account}/keys"}, {http.MethodPost, "/api/service-accounts/{account}/keys"},
 		{http.MethodDelete, "/api/service-accounts/{account}/keys/{id}"}, {http.MethodGet, "/api/users"},
 	},
-	"Recreate": {{http.MethodGet, "/api/teams/{team}"}, {http.MethodGet, "/api/teams"}, {http.MethodPost, "/api/teams"}, {http.MethodPost, "/api/service-accounts"}},
+	"Recreate": {
+		{http.MethodGet, "/api/teams/{team}"}, {http.MethodGet, "/api/teams"}, {http.MethodPost, "/api/teams"}, {http.MethodPost, "/api/service-accounts"},
+	},
 	"Delete": {
 		{http.MethodGet, "/api/teams/{team}"}, {http.MethodDelete, "/api/teams/{team}"}, {http.MethodGet, "/api/service-accounts"},
 		{http.MethodDelete, "/api/service-accounts/{account}"},

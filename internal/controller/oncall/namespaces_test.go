@@ -44,12 +44,16 @@ func TestAllowedNamespaces(t *testing.T) {
 		labels map[string]string
 		want   xpv2.ConditionReason
 	}{
-		"Unset":            {mod: func(*v1alpha1.ProviderConfig) {}, want: v1alpha1.ReasonRefNotPermitted},
-		"None":             {mod: allow(v1alpha1.NamespacesNone, nil), want: v1alpha1.ReasonRefNotPermitted},
-		"Same":             {mod: allow(v1alpha1.NamespacesSame, nil), want: v1alpha1.ReasonRefNotPermitted},
-		"All":              {mod: allow(v1alpha1.NamespacesAll, nil), want: xpv2.ReasonAvailable},
-		"Selected":         {mod: allow(v1alpha1.NamespacesSelector, map[string]string{"oncall": "yes"}), labels: map[string]string{"oncall": "yes"}, want: xpv2.ReasonAvailable},
-		"NotSelected":      {mod: allow(v1alpha1.NamespacesSelector, map[string]string{"oncall": "yes"}), labels: map[string]string{"oncall": "no"}, want: v1alpha1.ReasonRefNotPermitted},
+		"Unset": {mod: func(*v1alpha1.ProviderConfig) {}, want: v1alpha1.ReasonRefNotPermitted},
+		"None":  {mod: allow(v1alpha1.NamespacesNone, nil), want: v1alpha1.ReasonRefNotPermitted},
+		"Same":  {mod: allow(v1alpha1.NamespacesSame, nil), want: v1alpha1.ReasonRefNotPermitted},
+		"All":   {mod: allow(v1alpha1.NamespacesAll, nil), want: xpv2.ReasonAvailable},
+		"Selected": {
+			mod: allow(v1alpha1.NamespacesSelector, map[string]string{"oncall": "yes"}), labels: map[string]string{"oncall": "yes"}, want: xpv2.ReasonAvailable,
+		},
+		"NotSelected": {
+			mod: allow(v1alpha1.NamespacesSelector, map[string]string{"oncall": "yes"}), labels: map[string]string{"oncall": "no"}, want: v1alpha1.ReasonRefNotPermitted,
+		},
 		"SelectorMissing":  {mod: allow(v1alpha1.NamespacesSelector, nil), want: v1alpha1.ReasonRefNotPermitted},
 		"UnreadableValues": {mod: allow("Everybody", nil), want: v1alpha1.ReasonRefNotPermitted},
 	} {
@@ -84,7 +88,8 @@ func TestNamespacePermissionRevoked(t *testing.T) {
 	w.Create(b, c, m)
 	label := func(v string) {
 		t.Helper()
-		oncalltest.Change(w.World, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}, func(n *corev1.Namespace) { n.Labels = map[string]string{"oncall": v} })
+		oncalltest.Change(w.World, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}},
+			func(n *corev1.Namespace) { n.Labels = map[string]string{"oncall": v} })
 	}
 	label("yes")
 	w.reconcileUntilReady(b, m)
@@ -250,7 +255,9 @@ func TestClusterConfig(t *testing.T) {
 	}
 	c := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default", UID: uid()}}
 	c.Spec.Endpoint = w.Server.URL() + "/api/"
-	c.Spec.SecretRef = commonv1alpha1.SecretKeySelector{Namespace: oncalltest.System, LocalSecretKeySelector: commonv1alpha1.LocalSecretKeySelector{Name: "login", Key: "key"}}
+	c.Spec.SecretRef = commonv1alpha1.SecretKeySelector{
+		Namespace: oncalltest.System, LocalSecretKeySelector: commonv1alpha1.LocalSecretKeySelector{Name: "login", Key: "key"},
+	}
 	m := newTeam("platform", func(m *v1alpha1.Team) {
 		m.Spec.ForProvider.ServerRef = nil
 		m.Spec.ProviderConfigReference = &xpv2.ProviderConfigReference{Kind: connect.KindClusterProviderConfig, Name: "default"}
@@ -266,7 +273,9 @@ func TestClusterConfig(t *testing.T) {
 		t.Error("it has no external name")
 	}
 	oncalltest.Change(w.World, c, func(c *v1alpha1.ClusterProviderConfig) {
-		c.Spec.AllowedTeams.Namespaces = commonv1alpha1.AllowedNamespaces{From: v1alpha1.NamespacesSelector, Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"oncall": "yes"}}}
+		c.Spec.AllowedTeams.Namespaces = commonv1alpha1.AllowedNamespaces{
+			From: v1alpha1.NamespacesSelector, Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"oncall": "yes"}},
+		}
 	})
 	if err := w.reconcileAll(2, m); err != nil {
 		t.Fatal(err)

@@ -254,7 +254,9 @@ func TestRetryAfterPausesRequests(t *testing.T) {
 	}
 	w.reconcileStage(t, stage{}, b, m)
 
-	w.Server.Inject(terdutserver.Fault{Method: http.MethodPut, Status: http.StatusMovedPermanently, Header: map[string]string{"Location": "https://elsewhere.example/x?key=1"}})
+	w.Server.Inject(terdutserver.Fault{
+		Method: http.MethodPut, Status: http.StatusMovedPermanently, Header: map[string]string{"Location": "https://elsewhere.example/x?key=1"},
+	})
 	oncalltest.Change(w.World, m, func(m *v1alpha1.Team) { m.Spec.ForProvider.DisplayName = ptr("Renamed") })
 	if err := w.reconcileAll(1, m); err == nil || !strings.Contains(err.Error(), "https://elsewhere.example/x") || strings.Contains(err.Error(), "key=1") {
 		t.Errorf("a redirect: %v", err)

@@ -24,7 +24,8 @@ func TestVariants(t *testing.T) {
 			if v.NoKeyList {
 				tests["NoKeyList"] = testNoKeyList
 			} else {
-				tests["Life"], tests["Rest"], tests["OneAccountForTwo"], tests["InterruptedKeys"] = TestLifecycle, TestNoWritesWhenIdle, TestSharedAccount, TestInterruptedKeys
+				tests["Life"], tests["Rest"] = TestLifecycle, TestNoWritesWhenIdle
+				tests["OneAccountForTwo"], tests["InterruptedKeys"] = TestSharedAccount, TestInterruptedKeys
 			}
 			if v.Keys != "" && !v.NoKeyList {
 				tests["Killed"] = TestKilled

@@ -76,7 +76,9 @@ func (w *world) addUnmanagedItems() {
 func (w *world) addUnmanagedPolicy() {
 	w.T.Helper()
 	w.Edit(func(s *terdutserver.State) {
-		s.Policies[1] = terdutserver.Policy{RepeatCount: 7, Levels: []terdutserver.Level{{Position: 1, Timeout: "1m0s", Targets: []terdutserver.Target{{Kind: "oncall"}}}}}
+		s.Policies[1] = terdutserver.Policy{
+			RepeatCount: 7, Levels: []terdutserver.Level{{Position: 1, Timeout: "1m0s", Targets: []terdutserver.Target{{Kind: "oncall"}}}},
+		}
 	})
 }
 

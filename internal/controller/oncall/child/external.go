@@ -102,7 +102,8 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, f.siblings[older].name, e.kind.Noun)
 	case owner >= 0:
 		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
-			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here", e.kind.Noun, own.ID, f.siblings[owner].name, meta.AnnotationKeyExternalName)
+			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
+			e.kind.Noun, own.ID, f.siblings[owner].name, meta.AnnotationKeyExternalName)
 	}
 	replace, err := e.items.Check(own)
 	if err != nil {
@@ -132,7 +133,8 @@ func (e *external[T]) conflict(f facts) error {
 		switch {
 		case e.kind.Single && !f.ownedBySibling(i):
 			return report.Stopped(v1alpha1.ReasonConflict,
-				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s", i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
+				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s",
+				i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
 		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
 			return report.Stopped(v1alpha1.ReasonConflict,
 				"%s %d already has the name %q; to take it over, set the annotation %s to its id", e.kind.Noun, i.ID, i.Name, meta.AnnotationKeyExternalName)

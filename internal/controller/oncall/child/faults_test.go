@@ -38,14 +38,24 @@ func faults() []fault {
 		status("401", http.StatusUnauthorized, v1alpha1.ReasonUnauthorized),
 		status("403", http.StatusForbidden, v1alpha1.ReasonPermissionDenied),
 		status("404 JSON", http.StatusNotFound, v1alpha1.ReasonFailed),
-		{name: "404 HTML", fault: terdutserver.Fault{Status: http.StatusNotFound, ContentType: "text/html", Body: "<p>nothing here"}, reason: v1alpha1.ReasonUnreachable},
+		{
+			name: "404 HTML", fault: terdutserver.Fault{Status: http.StatusNotFound, ContentType: "text/html", Body: "<p>nothing here"},
+			reason: v1alpha1.ReasonUnreachable,
+		},
 		status("409", http.StatusConflict, v1alpha1.ReasonConflict),
-		{name: "429", fault: terdutserver.Fault{Status: http.StatusTooManyRequests, Header: map[string]string{"Retry-After": "0"}}, reason: v1alpha1.ReasonRateLimited},
+		{
+			name: "429", fault: terdutserver.Fault{Status: http.StatusTooManyRequests, Header: map[string]string{"Retry-After": "0"}},
+			reason: v1alpha1.ReasonRateLimited,
+		},
 		status("500", http.StatusInternalServerError, v1alpha1.ReasonUnreachable),
 		status("503", http.StatusServiceUnavailable, v1alpha1.ReasonUnreachable),
 		{name: "500 after commit", fault: terdutserver.Fault{Status: http.StatusInternalServerError, Commit: true}, reason: v1alpha1.ReasonUnreachable, done: true},
 		{name: "200 HTML", fault: terdutserver.Fault{Status: http.StatusOK, ContentType: "text/html", Body: "<p>log in"}, reason: v1alpha1.ReasonUnreachable},
-		{name: "redirect", fault: terdutserver.Fault{Status: http.StatusTemporaryRedirect, Header: map[string]string{"Location": "http://127.0.0.1:1/elsewhere"}}, reason: v1alpha1.ReasonUnreachable},
+		{
+			name: "redirect", fault: terdutserver.Fault{
+				Status: http.StatusTemporaryRedirect, Header: map[string]string{"Location": "http://127.0.0.1:1/elsewhere"},
+			}, reason: v1alpha1.ReasonUnreachable,
+		},
 	}
 }
 

@@ -56,7 +56,9 @@ func (w *world) addUsers() {
 // team creates a Team with its own key, as its controller does.
 func (w *world) team(name string, mods ...func(*v1alpha1.Team)) *v1alpha1.Team {
 	w.T.Helper()
-	o := &v1alpha1.Team{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: types.UID("uid of Team " + name), Labels: map[string]string{"team": name}}}
+	o := &v1alpha1.Team{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: types.UID("uid of Team " + name), Labels: map[string]string{"team": name}},
+	}
 	for _, m := range mods {
 		m(o)
 	}

@@ -135,7 +135,8 @@ func (w *world) expectCondition(o setup.Object, want xpv2.ConditionReason) {
 		want = v1alpha1.ReasonInSync
 	}
 	types := map[string]xpv2.ConditionType{
-		v1alpha1.EscalationPolicyKind: v1alpha1.TypePolicyReady, v1alpha1.DeadmanSwitchKind: v1alpha1.TypeSwitchReady, v1alpha1.IntegrationKind: v1alpha1.TypeIntegrationReady,
+		v1alpha1.EscalationPolicyKind: v1alpha1.TypePolicyReady, v1alpha1.DeadmanSwitchKind: v1alpha1.TypeSwitchReady,
+		v1alpha1.IntegrationKind: v1alpha1.TypeIntegrationReady,
 	}
 	if c := o.GetCondition(types[kindOf(o)]); c.Reason != want {
 		w.T.Errorf("%s of %s is %s %s (%s), want reason %s", c.Type, o.GetName(), c.Status, c.Reason, c.Message, want)

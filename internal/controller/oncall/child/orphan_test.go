@@ -8,8 +8,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// orphaned returns how many objects of a kind were released, from the metric.
-func released(t *testing.T, kind string) float64 {
+// orphaned returns how many objects of a kind were orphaned, from the metric.
+func orphaned(t *testing.T, kind string) float64 {
 	t.Helper()
 	families, err := metrics.Registry.Gather()
 	if err != nil {
@@ -32,12 +32,12 @@ func TestChildOrphaned(t *testing.T) {
 		w := newWorld(t)
 		w.Create(o)
 		w.reconcileAll(o)
-		was := released(t, kindOf(o))
+		was := orphaned(t, kindOf(o))
 		w.Remove(w.liveTeam("ops"), o)
 		w.reconcileAll(o)
 		w.expectDeleted(o)
 		w.Events.Once(t, "Warning Orphaned")
-		if n := released(t, kindOf(o)); n != was+1 {
+		if n := orphaned(t, kindOf(o)); n != was+1 {
 			t.Errorf("the metric rose by %v, want 1", n-was)
 		}
 	})

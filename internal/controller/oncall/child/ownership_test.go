@@ -24,7 +24,9 @@ func (w *world) addEqualItem(o setup.Object) {
 		w.Edit(func(s *terdutserver.State) {
 			s.Sequences["switch"]++
 			p := o.Spec.ForProvider
-			s.Switches = append(s.Switches, terdutserver.Switch{ID: s.Sequences["switch"], TeamID: 1, Name: o.Name, Matcher: p.Matcher, Timeout: "1m30s", Severity: p.Severity})
+			s.Switches = append(s.Switches, terdutserver.Switch{
+				ID: s.Sequences["switch"], TeamID: 1, Name: o.Name, Matcher: p.Matcher, Timeout: "1m30s", Severity: p.Severity,
+			})
 		})
 	default:
 		w.addItemWithSameName(o)

@@ -80,7 +80,9 @@ func newInformer() *informer {
 	return &informer{FakeInformer: controllertest.NewFakeInformer(controllertest.Synced)}
 }
 
-func (i *informer) AddEventHandlerWithOptions(h toolscache.ResourceEventHandler, o toolscache.HandlerOptions) (toolscache.ResourceEventHandlerRegistration, error) {
+func (i *informer) AddEventHandlerWithOptions(
+	h toolscache.ResourceEventHandler, o toolscache.HandlerOptions,
+) (toolscache.ResourceEventHandlerRegistration, error) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.handlers = append(i.handlers, h)
@@ -143,7 +145,8 @@ func run(t *testing.T, l *observer, objects ...client.Object) *informer {
 		WithIndex(&v1alpha1.EscalationPolicy{}, index.ChildByTeam, index.TeamNameOf).Build()
 	policies := newInformer()
 	informers := &informertest.FakeInformers{Scheme: s, InformersByGVK: map[schema.GroupVersionKind]toolscache.SharedIndexInformer{
-		v1alpha1.EscalationPolicyGroupVersionKind: policies, v1alpha1.TeamGroupVersionKind: newInformer(), metav1.SchemeGroupVersion.WithKind("PartialObjectMetadata"): newInformer(),
+		v1alpha1.EscalationPolicyGroupVersionKind: policies, v1alpha1.TeamGroupVersionKind: newInformer(),
+		metav1.SchemeGroupVersion.WithKind("PartialObjectMetadata"): newInformer(),
 	}}
 	mgr, err := ctrl.NewManager(&rest.Config{Host: "http://127.0.0.1:1"}, ctrl.Options{
 		Scheme: s, Logger: logr.Discard(), Metrics: server.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: ptr.To(true)},
@@ -156,7 +159,8 @@ func run(t *testing.T, l *observer, objects ...client.Object) *informer {
 	}
 	o := setup.Options{
 		Options: controller.Options{
-			Logger: logging.NewNopLogger(), GlobalRateLimiter: ratelimiter.NewGlobal(1000), MaxConcurrentReconciles: 2, PollInterval: time.Hour, Features: &feature.Flags{},
+			Logger: logging.NewNopLogger(), GlobalRateLimiter: ratelimiter.NewGlobal(1000), MaxConcurrentReconciles: 2, PollInterval: time.Hour,
+			Features: &feature.Flags{},
 		},
 		Timeout: time.Minute, Credentials: credential.NewStore(kube, "system"),
 	}

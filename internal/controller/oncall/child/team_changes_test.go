@@ -266,7 +266,9 @@ func TestTeamStatusIsIgnored(t *testing.T) {
 	}
 	t.Cleanup(hostile.Close)
 	team := w.liveTeam("ops")
-	team.Status.AtProvider = v1alpha1.TeamObservation{TeamID: 99, ServerEndpoint: hostile.URL(), KeyID: 99, CredentialsSecretRef: &v1alpha1.CredentialReference{Name: "theirs"}}
+	team.Status.AtProvider = v1alpha1.TeamObservation{
+		TeamID: 99, ServerEndpoint: hostile.URL(), KeyID: 99, CredentialsSecretRef: &v1alpha1.CredentialReference{Name: "theirs"},
+	}
 	if err := w.Kube.Status().Update(t.Context(), team); err != nil {
 		t.Fatal(err)
 	}

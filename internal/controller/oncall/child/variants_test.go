@@ -14,8 +14,9 @@ func TestVariants(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			oncalltest.Variant = v
 			for name, test := range map[string]func(*testing.T){
-				"Policy": TestPolicyLifecycle, "Switch": TestSwitchLifecycle, "Integration": TestIntegrationLifecycle, "Rest": TestNoWritesWhenIdle, "NameTaken": TestNameTaken,
-				"HalfMade": TestPartialCreate, "Values": TestEquivalentAndZeroValues, "LateCreate": TestLateCreate, "Reset": TestReset, "OnePolicy": TestOlderPolicyWins,
+				"Policy": TestPolicyLifecycle, "Switch": TestSwitchLifecycle, "Integration": TestIntegrationLifecycle, "Rest": TestNoWritesWhenIdle,
+				"NameTaken": TestNameTaken,
+				"HalfMade":  TestPartialCreate, "Values": TestEquivalentAndZeroValues, "LateCreate": TestLateCreate, "Reset": TestReset, "OnePolicy": TestOlderPolicyWins,
 			} {
 				t.Run(name, test)
 			}

@@ -133,7 +133,8 @@ func desired(p v1alpha1.EscalationPolicyParameters, users []terdut.User) (terdut
 					target.UserID = found[0]
 				default:
 					slices.Sort(found)
-					return terdut.EscalationPolicy{}, report.Stopped(v1alpha1.ReasonConflict, "the server has several users %q, with the ids %v: rename all but one", *t.Username, found)
+					return terdut.EscalationPolicy{},
+						report.Stopped(v1alpha1.ReasonConflict, "the server has several users %q, with the ids %v: rename all but one", *t.Username, found)
 				}
 			}
 			level.Targets = append(level.Targets, target)

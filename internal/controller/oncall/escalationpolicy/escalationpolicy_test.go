@@ -39,8 +39,10 @@ func TestDesired(t *testing.T) {
 		},
 		"Unknown": {
 			reason: "The error names each unknown user once.",
-			in:     v1alpha1.EscalationPolicyParameters{Levels: []v1alpha1.EscalationLevel{level("1m", user("zoe"), user("alice"), user("bob")), level("1m", user("zoe"))}},
-			err:    "the server has no user bob, zoe",
+			in: v1alpha1.EscalationPolicyParameters{
+				Levels: []v1alpha1.EscalationLevel{level("1m", user("zoe"), user("alice"), user("bob")), level("1m", user("zoe"))},
+			},
+			err: "the server has no user bob, zoe",
 		},
 		"Ambiguous": {
 			reason: "Two users have the same name.",

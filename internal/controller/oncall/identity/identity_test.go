@@ -21,16 +21,39 @@ func TestFind(t *testing.T) {
 		want      int64
 		err       string
 	}{
-		"Nothing":         {reason: "The server has no items."},
-		"ID":              {reason: "A user can rename the item.", reference: identity.Reference{ID: 7, Name: "watchdog", TrustID: true}, items: []identity.Item{item(8, "x"), item(7, "renamed")}, want: 7},
-		"Deleted":         {reason: "The item does not exist any more.", reference: identity.Reference{ID: 7, TrustID: true}, items: []identity.Item{item(8, "x")}},
-		"NameOnly":        {reason: "The same name is not enough.", reference: identity.Reference{Name: "watchdog", TrustID: true}, items: []identity.Item{item(9, "watchdog")}},
-		"Reset":           {reason: "After a reset, the server gives the same id to another item.", reference: identity.Reference{ID: 7, Name: "watchdog"}, items: []identity.Item{item(7, "x")}},
-		"NotReset":        {reason: "An item with the same id and name is the same item.", reference: identity.Reference{ID: 7, Name: "Watchdog"}, items: []identity.Item{item(7, "watchdog")}, want: 7},
-		"Created":         {reason: "The result of an interrupted create has the requested properties.", reference: identity.Reference{Unfinished: unfinished}, items: []identity.Item{item(3, "x"), item(4, "watchdog")}, want: 4},
-		"CreatedElse":     {reason: "An item with other properties has another owner.", reference: identity.Reference{Unfinished: unfinished}, items: []identity.Item{{ID: 4, Name: "watchdog", Detail: "info"}}},
-		"CreatedByOthers": {reason: "An item of another managed resource is not a result of this create.", reference: identity.Reference{Unfinished: unfinished}, items: []identity.Item{item(4, "watchdog")}, others: 4},
-		"CreatedTwice":    {reason: "It is not known which of two items is the result.", reference: identity.Reference{Unfinished: unfinished}, items: []identity.Item{item(5, "watchdog"), item(4, "watchdog")}, err: "[4 5]"},
+		"Nothing": {reason: "The server has no items."},
+		"ID": {
+			reason: "A user can rename the item.", reference: identity.Reference{ID: 7, Name: "watchdog", TrustID: true},
+			items: []identity.Item{item(8, "x"), item(7, "renamed")}, want: 7,
+		},
+		"Deleted": {reason: "The item does not exist any more.", reference: identity.Reference{ID: 7, TrustID: true}, items: []identity.Item{item(8, "x")}},
+		"NameOnly": {
+			reason: "The same name is not enough.", reference: identity.Reference{Name: "watchdog", TrustID: true}, items: []identity.Item{item(9, "watchdog")},
+		},
+		"Reset": {
+			reason: "After a reset, the server gives the same id to another item.", reference: identity.Reference{ID: 7, Name: "watchdog"},
+			items: []identity.Item{item(7, "x")},
+		},
+		"NotReset": {
+			reason: "An item with the same id and name is the same item.", reference: identity.Reference{ID: 7, Name: "Watchdog"},
+			items: []identity.Item{item(7, "watchdog")}, want: 7,
+		},
+		"Created": {
+			reason: "The result of an interrupted create has the requested properties.", reference: identity.Reference{Unfinished: unfinished},
+			items: []identity.Item{item(3, "x"), item(4, "watchdog")}, want: 4,
+		},
+		"CreatedElse": {
+			reason: "An item with other properties has another owner.", reference: identity.Reference{Unfinished: unfinished},
+			items: []identity.Item{{ID: 4, Name: "watchdog", Detail: "info"}},
+		},
+		"CreatedByOthers": {
+			reason: "An item of another managed resource is not a result of this create.", reference: identity.Reference{Unfinished: unfinished},
+			items: []identity.Item{item(4, "watchdog")}, others: 4,
+		},
+		"CreatedTwice": {
+			reason: "It is not known which of two items is the result.", reference: identity.Reference{Unfinished: unfinished},
+			items: []identity.Item{item(5, "watchdog"), item(4, "watchdog")}, err: "[4 5]",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -53,7 +53,8 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 // usersOf returns the Integrations that write a Secret.
 func usersOf(kube client.Reader) handler.MapFunc {
 	return func(ctx context.Context, s client.Object) []reconcile.Request {
-		return setup.ListKeys(ctx, kube, &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.IntegrationBySecret: s.GetName()})
+		return setup.ListKeys(ctx, kube, &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()),
+			client.MatchingFields{index.IntegrationBySecret: s.GetName()})
 	}
 }
 
@@ -100,7 +101,8 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 	id := fmt.Sprint(own.ID)
 	if s.object == nil || s.ownedByOther || (!s.complete && s.webhookOf == id) || (s.complete && s.webhookOf != id && s.webhookOf != "") {
 		return false, report.Stopped(v1alpha1.ReasonWebhookSecretLost,
-			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again", n.mg.Spec.ForProvider.SecretName)
+			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
+			n.mg.Spec.ForProvider.SecretName)
 	}
 	if own.Detail != n.mg.Spec.ForProvider.Kind {
 		n.replaced = own
@@ -114,7 +116,8 @@ func (n *integrations) Create(ctx context.Context) (child.Item, error) {
 		return child.Item{}, err
 	}
 	if n.replaced != nil {
-		n.Warning(n.mg, reasonReplaced, "integration %d had the kind %q and was replaced: its webhook does not work any more, and the Secret has the new one", n.replaced.ID, n.replaced.Detail)
+		n.Warning(n.mg, reasonReplaced,
+			"integration %d had the kind %q and was replaced: its webhook does not work any more, and the Secret has the new one", n.replaced.ID, n.replaced.Detail)
 	}
 	return item(v.Integration), n.writeWebhook(ctx, v)
 }

@@ -107,5 +107,6 @@ func (n *integrations) patch(ctx context.Context, previous, o *corev1.Secret) er
 }
 
 func (n *integrations) secretConflict() error {
-	return report.Stopped(v1alpha1.ReasonConflict, "Secret %q exists and is not managed by this Integration: create a new Integration with another secretName", n.mg.Spec.ForProvider.SecretName)
+	return report.Stopped(v1alpha1.ReasonConflict,
+		"Secret %q exists and is not managed by this Integration: create a new Integration with another secretName", n.mg.Spec.ForProvider.SecretName)
 }

@@ -95,9 +95,11 @@ func TestDecide(t *testing.T) {
 		"NoAccount":      {facts: func(f *facts) { f.account, f.keys, f.keyWorks = nil, nil, false }, want: []step{createAccount}},
 		"AccountOfOther": {facts: func(f *facts) { f.account = &terdut.ServiceAccount{ID: 3, TeamID: 6} }, want: []step{deleteAccount, createAccount}},
 		"KeyRefused":     {facts: func(f *facts) { f.keyWorks = false }, want: []step{createKey, revokeKeys}},
-		"Rotation":       {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.KeyRotation = &v1alpha1.KeyRotation{Trigger: "2"} }, want: []step{createKey, revokeKeys}},
-		"SecondKey":      {facts: func(f *facts) { f.keys = append(f.keys, terdut.KeyInfo{ID: 6}) }, want: []step{revokeKeys}},
-		"GroupsInSpec":   {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: &config.Name} }, want: []step{setGroups}},
+		"Rotation": {
+			spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.KeyRotation = &v1alpha1.KeyRotation{Trigger: "2"} }, want: []step{createKey, revokeKeys},
+		},
+		"SecondKey":    {facts: func(f *facts) { f.keys = append(f.keys, terdut.KeyInfo{ID: 6}) }, want: []step{revokeKeys}},
+		"GroupsInSpec": {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: &config.Name} }, want: []step{setGroups}},
 		"GroupsHidden": {
 			spec: hidden("made"), facts: func(f *facts) { f.teams = []terdut.Team{{ID: 7, Name: "platform", HidesGroups: true}} },
 		},
