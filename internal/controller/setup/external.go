@@ -61,7 +61,8 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 
 func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
 	c, err := e.TypedExternalClient.Create(ctx, mg)
-	progressOf(ctx).created = err == nil
+	// After a later create the status must be written, because it may still say Ready.
+	progressOf(ctx).created = err == nil && meta.GetExternalCreateSucceeded(mg).IsZero()
 	return c, err
 }
 
