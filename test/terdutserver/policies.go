@@ -44,7 +44,8 @@ func setPolicy(c *call) response {
 	return ok(p)
 }
 
-// normalizeTimeout converts a timeout to the notation of the server, and reports whether it is valid.
+// normalizeTimeout converts a timeout to the notation of the server, and reports whether it is
+// valid.
 func normalizeTimeout(timeout *string) bool {
 	d, err := time.ParseDuration(*timeout)
 	*timeout = d.String()

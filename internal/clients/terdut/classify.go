@@ -14,7 +14,8 @@ import (
 const (
 	// maxDetail is the maximum length of the server's message in an error, in bytes.
 	maxDetail = 256
-	// keyFragment is the length in bytes of the shortest part of a key that a message must not contain.
+	// keyFragment is the length in bytes of the shortest part of a key that a message must not
+	// contain.
 	keyFragment = 8
 )
 

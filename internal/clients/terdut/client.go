@@ -28,8 +28,8 @@ import (
 )
 
 const (
-	// defaultTimeout is the timeout of a request, including the wait for a free slot. All pages of a
-	// list share one timeout.
+	// defaultTimeout is the timeout of a request, including the wait for a free slot. All pages of
+	// a list share one timeout.
 	defaultTimeout = 5 * time.Second
 	// maxResponse is the maximum size of the body of a response, in bytes.
 	maxResponse = 4 << 20

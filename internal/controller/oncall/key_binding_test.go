@@ -21,8 +21,8 @@ import (
 
 // An echo is a hostile server that claims to have every account and every team.
 type echo struct {
-	team int64
-	name string
+	team, account int64
+	name          string
 
 	mu sync.Mutex
 	// keys of the requests.
@@ -44,7 +44,7 @@ func (e *echo) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method != http.MethodGet:
 		body = map[string]any{}
 	case p == "/api/service-accounts":
-		body = []any{map[string]any{"id": 1, "name": r.URL.Query().Get("name"), "scope": "team", "team_id": e.team}}
+		body = []any{map[string]any{"id": e.account, "name": r.URL.Query().Get("name"), "scope": "team", "team_id": e.team}}
 	case strings.HasSuffix(p, "/keys"):
 		body = []any{map[string]any{"id": 1}}
 	case p == "/api/teams":
@@ -87,7 +87,7 @@ func TestKeyIsSentOnlyToItsServer(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			e := &echo{team: was.TeamID, name: was.TeamName, keys: map[string]bool{}}
+			e := &echo{team: was.TeamID, account: was.ServiceAccountID, name: was.TeamName, keys: map[string]bool{}}
 			srv := httptest.NewServer(e)
 			t.Cleanup(srv.Close)
 

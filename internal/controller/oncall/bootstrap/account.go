@@ -99,8 +99,8 @@ func (e *external) namespaceUID(ctx context.Context, mg *v1alpha1.Bootstrap) (ty
 	return ns.GetUID(), nil
 }
 
-// createFirstUser creates the first user of the server. This is the only request without a key, and the
-// server accepts it once.
+// createFirstUser creates the first user of the server. This is the only request without a key, and
+// the server accepts it once.
 func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, attempt string) error {
 	c, p := e.cred, mg.Spec.ForProvider
 	b, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
@@ -125,8 +125,8 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 	return nil
 }
 
-// ensureAccount creates the service account with an administrator's key, or a key for an existing one.
-// With a key from the spec, the account can be one that existed before.
+// ensureAccount creates the service account with an administrator's key, or a key for an existing
+// one. With a key from the spec, the account can be one that existed before.
 func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret, fromSpec bool) error {
 	c, name, cl := e.cred, mg.Spec.ForProvider.ServiceAccountName, e.server.WithToken(admin)
 	a, err := cl.FindServiceAccount(ctx, name)

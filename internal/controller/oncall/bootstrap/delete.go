@@ -142,9 +142,9 @@ func (e *external) revokeOwnKeys(ctx context.Context, cl *terdut.Client) error {
 	return nil
 }
 
-// blockingTeam returns the name of a Team that uses this account, or an empty string. While the namespace
-// is being deleted, a Team of another namespace counts only if it is being deleted as well.
-// Otherwise, that Team could block the deletion of the namespace for ever.
+// blockingTeam returns the name of a Team that uses this account, or an empty string. While the
+// namespace is being deleted, a Team of another namespace counts only if it is being deleted as
+// well. Otherwise, that Team could block the deletion of the namespace for ever.
 func (e *external) blockingTeam(ctx context.Context, mg *v1alpha1.Bootstrap) (string, error) {
 	configs := &v1alpha1.ProviderConfigList{}
 	err := e.kube.List(ctx, configs, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: mg.GetName()})

@@ -97,8 +97,8 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 // refused reports whether the server does not know a key or its account.
 func refused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
-// checkStateLost returns errStateLost if the server already has users, and the attempt to get a key has
-// failed. It returns nil if the administrator's key in the spec has changed since that attempt.
+// checkStateLost returns errStateLost if the server already has users, and the attempt to get a key
+// has failed. It returns nil if the administrator's key in the spec has changed since that attempt.
 func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
 	if c.FailedAttempt == "" || c.AdminToken != "" {

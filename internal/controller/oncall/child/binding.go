@@ -21,8 +21,8 @@ const annotationBinding = "oncall.terdut.ryuvia.com/binding"
 // With a binding and no external name, a create was interrupted. With an external name and no
 // binding, a user has assigned an existing item to the object.
 //
-// Anyone who can update the object can change its binding and its external name. Both give access to
-// the Teams of the namespace only.
+// Anyone who can update the object can change its binding and its external name. Both give access
+// to the Teams of the namespace only.
 type binding struct {
 	// Child is the uid of the object. A binding that was copied from another object is ignored.
 	Child types.UID `json:"child"`

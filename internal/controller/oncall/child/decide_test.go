@@ -47,6 +47,7 @@ func TestDecide(t *testing.T) {
 	}
 	own := &binding{Child: "uid", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
 	earlier := &binding{Child: "uid", Team: "team", Incarnation: "earlier", Name: "watchdog", Detail: "critical"}
+	copied := &binding{Child: "other", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
 	stop := report.Stopped(v1alpha1.ReasonWebhookSecretLost, "lost")
 	cases := map[string]struct {
 		id      string
@@ -76,6 +77,8 @@ func TestDecide(t *testing.T) {
 		"Copied":          {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, reason: v1alpha1.ReasonConflict},
 		"OtherTeam":       {id: "7", binding: earlier, items: []Item{item(7, "x")}, want: "create"},
 		"OtherTeamTaken":  {id: "7", binding: earlier, items: []Item{item(7, "x"), item(8, "watchdog")}, want: "forget"},
+		"CopiedBinding":   {binding: copied, items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
+		"OtherTeamCreate": {binding: earlier, items: []Item{item(7, "watchdog")}, want: "forget"},
 		"TeamGone":        {id: "7", binding: own, gone: true, reason: v1alpha1.ReasonWaitingForTeam},
 		"Leaving":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, leaving: true, want: "watchdog forget"},
 		"Deleted":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, deleted: true, want: "watchdog"},

@@ -114,9 +114,9 @@ func (c *Connector[T]) open(ctx context.Context, o *v1alpha1.Team) (*Team, error
 	return &Team{Object: o, ID: cred.TeamID, Client: cl, incarnation: cred.Incarnation, config: cred.Config}, nil
 }
 
-// checkAllowed returns a waitError if the provider config no longer allows the namespace of a Team. The
-// status of the Team may not show this, because the Team can be paused or refer to another config
-// now.
+// checkAllowed returns a waitError if the provider config no longer allows the namespace of a Team.
+// The status of the Team may not show this, because the Team can be paused or refer to another
+// config now.
 func (c *Connector[T]) checkAllowed(ctx context.Context, team *Team) error {
 	kind, n := team.config.Kind, types.NamespacedName{Namespace: team.config.Namespace, Name: team.config.Name}
 	var pc resource.ProviderConfig = &v1alpha1.ProviderConfig{}

@@ -87,8 +87,8 @@ func (n *integrations) Prepare(ctx context.Context) error {
 	return n.patch(ctx, previous, s.object)
 }
 
-// writeWebhook writes the webhook to the reserved Secret. It retries, because the server shows the webhook
-// only once. It stops if the Secret has changed.
+// writeWebhook writes the webhook to the reserved Secret. It retries, because the server shows the
+// webhook only once. It stops if the Secret has changed.
 func (n *integrations) writeWebhook(ctx context.Context, i *terdut.NewIntegration) error {
 	o := n.secret.object.DeepCopy()
 	o.Data = map[string][]byte{keyURL: []byte(i.URL), keyKey: []byte(i.Key)}

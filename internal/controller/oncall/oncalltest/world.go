@@ -1,6 +1,6 @@
 // Package oncalltest has the fixtures for tests of the on-call controllers: the stand-in for the
-// on-call server, a cluster in memory, and a provider that can be killed at each write. The provider
-// runs the same reconcilers as in a cluster.
+// on-call server, a cluster in memory, and a provider that can be killed at each write. The
+// provider runs the same reconcilers as in a cluster.
 package oncalltest
 
 import (

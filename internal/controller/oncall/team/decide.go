@@ -43,8 +43,8 @@ type plan struct {
 	member, owner *string
 }
 
-// serverWasReset reports whether the server has lost all teams, because the provider has bootstrapped it
-// again since the team was created.
+// serverWasReset reports whether the server has lost all teams, because the provider has
+// bootstrapped it again since the team was created.
 func serverWasReset(c *credential.Credential, s *connect.Server) bool {
 	return c.Endpoint == s.Endpoint && c.Server != "" && s.ID != "" && c.Server != s.ID
 }

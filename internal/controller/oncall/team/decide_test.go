@@ -81,6 +81,15 @@ func TestDecide(t *testing.T) {
 		"Restored": {
 			facts: func(f *facts) { *f = facts{teams: []terdut.Team{{ID: 7, Name: "theirs"}}} }, reason: v1alpha1.ReasonConflict,
 		},
+		"RestoredWithAccountOfOtherTeam": {
+			facts: func(f *facts) {
+				*f = facts{teams: []terdut.Team{{ID: 7, Name: "theirs"}}, account: &terdut.ServiceAccount{ID: 3, TeamID: 6}}
+			},
+			reason: v1alpha1.ReasonConflict,
+		},
+		"RetiredKeyNotListed": {
+			cred: func(c *credential.Credential) { c.RetiredKeyID = 4 }, facts: func(f *facts) { f.keys = nil }, want: []step{revokeKeys},
+		},
 		"OtherServer": {
 			server: func(s *connect.Server) { s.Endpoint = "https://other.example" }, facts: func(f *facts) { f.account = nil },
 			reason: v1alpha1.ReasonServerChanged,
