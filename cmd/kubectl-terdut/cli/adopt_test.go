@@ -98,15 +98,16 @@ Tenant shop/orders is Ready with the retained data. The entries were removed fro
 func TestAdoptContinues(t *testing.T) {
 	objects := conflicted("PGDatabase")
 	objects[0].conditions = []string{"Ready True Available"}
-	other := map[string]any{"database": "shop_other", "from": "0f7d", "to": "shop/other"}
-	objects[2].mods = append(objects[2].mods, set([]any{map[string]any{"database": "shop_orders", "from": "0f7d", "to": "shop/orders"}, other}, "spec",
+	other := map[string]any{"database": "shop_other", "from": "0f7d", "to": "shop/orders"}
+	nextOwner := map[string]any{"database": "shop_orders", "from": "1a2b", "to": "shop/other"}
+	objects[2].mods = append(objects[2].mods, set([]any{map[string]any{"database": "shop_orders", "from": "0f7d", "to": "shop/orders"}, other, nextOwner}, "spec",
 		"adoptions"))
 	kube := clusterOf(objects)
 	for _, want := range []string{"The entries were removed", "is Ready already"} {
 		if code, out, errs := run(t, kube, "", "adopt", "tenant/orders"); code != exitOK || !strings.Contains(out, want) {
 			t.Errorf("got exit code %d, want %q:\n%s%s", code, want, out, errs)
 		}
-		if diff := cmp.Diff([]any{other}, adoptions(t, kube, pgGroup)); diff != "" {
+		if diff := cmp.Diff([]any{other, nextOwner}, adoptions(t, kube, pgGroup)); diff != "" {
 			t.Errorf("entries: -want, +got:\n%s", diff)
 		}
 	}

@@ -171,7 +171,8 @@ var explained = []struct {
 		"PGDatabase shop/orders-1a2b3c | Degraded |  | kubectl -n shop describe pgdatabase.postgresql.terdut.ryuvia.com orders-1a2b3c", []fixture{
 			{terdut, "Tenant", "orders", []string{"Ready True Available", "Available True Available"}, []func(*unstructured.Unstructured){deleted}},
 			{
-				baoGroup, "BaoSecret", "orders-1a2b3c", []string{`KVSecretReady False InUse waiting for the deletion of PGDatabase "orders-1a2b3c"`, "Ready False Deleting"},
+				baoGroup, "BaoSecret", "orders-1a2b3c", []string{`KVSecretReady False InUse waiting for the deletion of PGDatabase "orders-1a2b3c"`,
+					"Ready False Deleting"},
 				[]func(*unstructured.Unstructured){deleted},
 			},
 			{

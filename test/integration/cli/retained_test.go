@@ -45,7 +45,8 @@ const objects = `
   metadata:
     {name: terdut-retained-1a2b, namespace: crossplane-system, uid: a, labels: {app.kubernetes.io/managed-by: provider-terdut},
      annotations: {terdut.ryuvia.com/owner-namespace: oncall, terdut.ryuvia.com/owner-name: terdut}}
-- {apiVersion: v1, kind: Secret, metadata: {name: terdut-bootstrap-1a2b, namespace: crossplane-system, uid: b, labels: {app.kubernetes.io/managed-by: provider-terdut}}}
+- {apiVersion: v1, kind: Secret, metadata: {name: terdut-bootstrap-1a2b, namespace: crossplane-system, uid: b,
+    labels: {app.kubernetes.io/managed-by: provider-terdut}}}
 - {apiVersion: v1, kind: Secret, metadata: {name: terdut-retained-3c4d, namespace: crossplane-system, uid: c}}
 `
 
@@ -185,7 +186,8 @@ func TestRetained(t *testing.T) {
 	defer c.Close(ctx)
 	n := 0
 	if err := c.QueryRow(ctx,
-		"SELECT (SELECT count(*) FROM pg_database WHERE datname LIKE 'shop_%') + (SELECT count(*) FROM pg_roles WHERE rolname LIKE 'shop_%')").Scan(&n); err != nil || n != 4 {
+		"SELECT (SELECT count(*) FROM pg_database WHERE datname LIKE 'shop_%') + "+
+			"(SELECT count(*) FROM pg_roles WHERE rolname LIKE 'shop_%')").Scan(&n); err != nil || n != 4 {
 		t.Errorf("%d databases and roles remain, want those of the Tenants live and lost: %v", n, err)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/package/install"
 )
 
 // TestSetup verifies that the logins that setup creates are enough for the provider, that a second
@@ -118,6 +119,25 @@ func TestSetup(t *testing.T) {
 	// Another cluster must not change the password of this one.
 	if code, out, errs = run(t, cluster(t, "[]"), "", args...); code != 2 || !strings.Contains(errs, "Another cluster may use it") {
 		t.Errorf("second cluster: exit code %d:\n%s%s", code, out, errs)
+	}
+}
+
+// TestRefusedGrantsDoNotPreventTheManagementRole runs the SQL of setup like the administrator of a
+// hosted server, who cannot grant pg_signal_backend.
+func TestRefusedGrantsDoNotPreventTheManagementRole(t *testing.T) {
+	pg, err := postgres.Start(t.Context(), postgres.Options{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(pg.Stop)
+	conn, err := pg.Connect(t.Context(), "postgres")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	const hosted = "REVOKE ALL ON FUNCTION pg_control_system() FROM PUBLIC; CREATE ROLE hosted CREATEROLE CREATEDB; SET ROLE hosted;\n"
+	if _, err := conn.Exec(t.Context(), hosted+install.ManagementRole); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -41,6 +41,9 @@ func TestGrants(t *testing.T) {
 		"workload not granted": {check(func(c *v1alpha1.SecretCheck) {
 			c.Spec.ForProvider.WorkloadRefs = []v1alpha1.WorkloadReference{{APIVersion: "apps/v1", Kind: "Deployment", Name: "api"}}
 		}), grant(), "False AccessNotApproved"},
+		"grant that is being deleted": {check(), grant(func(g *v1alpha1.SecretAccessGrant) {
+			g.DeletionTimestamp, g.Finalizers = &metav1.Time{Time: noon}, []string{"example.org/x"}
+		}), "False AccessNotApproved"},
 		"grant in another namespace": {check(), grant(func(g *v1alpha1.SecretAccessGrant) { g.Namespace = "billing" }), "False AccessNotApproved"},
 	}
 	for name, tc := range cases {
