@@ -56,9 +56,13 @@ var printed = regexp.MustCompile(`reasons\.Page\("([^"#]+)#?([^"]*)"\)`)
 
 // TestPrintedLinks verifies that the pages exist that the kubectl plugin prints.
 func TestPrintedLinks(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join(root, "internal", "cli", "*.go"))
-	if err != nil {
-		t.Fatal(err)
+	var files []string
+	for _, pattern := range []string{"cli/*.go", "internal/*/*.go"} {
+		matches, err := filepath.Glob(filepath.Join(root, "cmd", "kubectl-terdut", pattern))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, matches...)
 	}
 	found := 0
 	for _, f := range files {
