@@ -41,7 +41,7 @@ var (
 const kvSecret = `
 apiVersion: openbao.terdut.ryuvia.com/v1alpha1
 kind: BaoSecret
-metadata: {namespace: shop, name: RECORD}
+metadata: {namespace: shop, name: BAOSECRET}
 spec:
   providerConfigRef: {kind: ClusterProviderConfig, name: default}
   forProvider:
@@ -67,7 +67,7 @@ spec:
 
 func wantKVSecret(t *testing.T, mods ...func(map[string]any)) *structpb.Struct {
 	t.Helper()
-	return object(t, strings.Replace(kvSecret, "RECORD", kvName, 1), mods...)
+	return object(t, strings.Replace(kvSecret, "BAOSECRET", kvName, 1), mods...)
 }
 
 func wantDelivery(t *testing.T, mods ...func(map[string]any)) *structpb.Struct {

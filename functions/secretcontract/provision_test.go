@@ -85,12 +85,12 @@ func TestProvisionSteps(t *testing.T) {
 		"OlderKVSecret": {
 			"A status of an older generation of the BaoSecret is ignored.",
 			map[string]*structpb.Struct{"check": looked(t, free), "credential": stored(t, set(3.0, "metadata", "generation"))}, both,
-			`FALSE Waiting Waiting for BaoSecret "RECORD" to report KVSecretReady for its current spec.`,
+			`FALSE Waiting Waiting for BaoSecret "BAOSECRET" to report KVSecretReady for its current spec.`,
 		},
 		"OtherKVSecret": {
 			"A KV secret that does not hold the desired keys is not ready.",
 			map[string]*structpb.Struct{"check": looked(t, free), "credential": stored(t, set([]any{}, "spec", "forProvider", "data"))}, both,
-			`FALSE Waiting Waiting for BaoSecret "RECORD" to report KVSecretReady for its current spec.`,
+			`FALSE Waiting Waiting for BaoSecret "BAOSECRET" to report KVSecretReady for its current spec.`,
 		},
 		"ForeignMeanwhile": {
 			"Another user has created the Secret in the meantime.", map[string]*structpb.Struct{"check": looked(t, foreign), "credential": stored(t)}, both,
@@ -174,7 +174,7 @@ func TestProvisionSteps(t *testing.T) {
 			if diff := cmp.Diff(tc.composed, composed); diff != "" {
 				t.Errorf("\n%s\ncomposed: -want, +got:\n%s", tc.reason, diff)
 			}
-			want := strings.NewReplacer("NAME", deliveryName, "RECORD", kvName).Replace(tc.want)
+			want := strings.NewReplacer("NAME", deliveryName, "BAOSECRET", kvName).Replace(tc.want)
 			if diff := cmp.Diff(want, said(rsp, "Provisioned")); diff != "" {
 				t.Errorf("\n%s\nProvisioned: -want, +got:\n%s", tc.reason, diff)
 			}

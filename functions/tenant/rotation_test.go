@@ -260,3 +260,24 @@ func TestAutomaticRotationWaits(t *testing.T) {
 		}
 	}
 }
+
+// TestRecreatedExternalSecretGetsVerifiedVersion verifies that deleting the ExternalSecret during a
+// rotation does not deliver a password that has not logged in.
+func TestRecreatedExternalSecretGetsVerifiedVersion(t *testing.T) {
+	p := &controlPlane{t: t, observed: everythingWith("external-secret")}
+	p.update("credential", with("status.atProvider.version", 2))
+	p.run(xr())
+	if got, want := credentialOf(p.observed), `shop_orders "" delivered 1`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// TestRotationWaitsForPreviousLogin verifies that a rotation does not replace the password of a previous
+// login whose end is not known yet.
+func TestRotationWaitsForPreviousLogin(t *testing.T) {
+	p := &controlPlane{t: t, observed: everythingWith("database", with("status.atProvider.previousLogin.name", secondLogin))}
+	p.run(xr(rotation("next")))
+	if got, want := credentialOf(p.observed), `shop_orders "" delivered 1`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
