@@ -131,20 +131,17 @@ func (c *cli) run(ctx context.Context) error {
 	if err := tcontroller.Setup(mgr, o); err != nil {
 		return err
 	}
-	for _, add := range []func(string, healthz.Checker) error{mgr.AddHealthzCheck, mgr.AddReadyzCheck} {
-		if err := add("ping", healthz.Ping); err != nil {
-			return fmt.Errorf("cannot add health check: %w", err)
-		}
+	// A standby is ready too. Otherwise a rolling update would never stop the leader.
+	if err := errors.Join(mgr.AddHealthzCheck("ping", healthz.Ping), mgr.AddReadyzCheck("ping", healthz.Ping)); err != nil {
+		return fmt.Errorf("cannot add health checks: %w", err)
 	}
 	return mgr.Start(ctx)
 }
 
 func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger) (ctrl.Manager, error) {
 	s := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, apis.AddToScheme} {
-		if err := add(s); err != nil {
-			return nil, fmt.Errorf("cannot build scheme: %w", err)
-		}
+	if err := errors.Join(clientgoscheme.AddToScheme(s), apiextensionsv1.AddToScheme(s), apis.AddToScheme(s)); err != nil {
+		return nil, fmt.Errorf("cannot build scheme: %w", err)
 	}
 	m, err := c.metrics()
 	if err != nil {

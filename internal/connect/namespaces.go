@@ -31,9 +31,9 @@ func Allows(ctx context.Context, kube client.Reader, a commonv1alpha1.AllowedNam
 	return s.Matches(labels.Set(ns.GetLabels())), nil
 }
 
-// RetainedSince returns when a namespace was created. Retained resources that are older belong to a
+// NamespaceCreationTime returns when a namespace was created. Retained resources that are older belong to a
 // deleted namespace with the same name. The reader must not be a cache, which can be outdated.
-func RetainedSince(ctx context.Context, live client.Reader, namespace string) (time.Time, error) {
+func NamespaceCreationTime(ctx context.Context, live client.Reader, namespace string) (time.Time, error) {
 	ns, err := Namespace(ctx, live, namespace)
 	if err != nil {
 		return time.Time{}, err

@@ -73,9 +73,8 @@ func (c *OpenBaoConfig) Secrets() []types.NamespacedName {
 
 // OpenBaoConfigOf converts a ProviderConfig or ClusterProviderConfig. All references of a
 // ProviderConfig are to its own namespace.
-func OpenBaoConfigOf(o client.Object) (*OpenBaoConfig, error) {
-	switch pc := o.(type) {
-	case *v1alpha1.ProviderConfig:
+func OpenBaoConfigOf(o resource.ProviderConfig) *OpenBaoConfig {
+	if pc, ok := o.(*v1alpha1.ProviderConfig); ok {
 		c := &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, ca: localKey(pc.Spec.CABundleRef, pc.Namespace)}
 		switch a := pc.Spec.Auth; {
 		case a.Token != nil:
@@ -86,22 +85,20 @@ func OpenBaoConfigOf(o client.Object) (*OpenBaoConfig, error) {
 			c.kubernetes = &a.Kubernetes.Kubernetes
 			c.serviceAccount = types.NamespacedName{Namespace: pc.Namespace, Name: a.Kubernetes.ServiceAccountRef.Name}
 		}
-		return c, nil
-	case *v1alpha1.ClusterProviderConfig:
-		c := &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, ca: clusterKey(pc.Spec.CABundleRef)}
-		switch a := pc.Spec.Auth; {
-		case a.Token != nil:
-			c.token = clusterKey(&a.Token.SecretRef)
-		case a.AppRole != nil:
-			c.appRole, c.secretID = &a.AppRole.AppRole, clusterKey(&a.AppRole.SecretRef)
-		case a.Kubernetes != nil:
-			c.kubernetes = &a.Kubernetes.Kubernetes
-			c.serviceAccount = types.NamespacedName{Namespace: a.Kubernetes.ServiceAccountRef.Namespace, Name: a.Kubernetes.ServiceAccountRef.Name}
-		}
-		return c, nil
-	default:
-		return nil, fmt.Errorf("%T is not a provider config of OpenBao", o)
+		return c
 	}
+	pc := o.(*v1alpha1.ClusterProviderConfig)
+	c := &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, ca: clusterKey(pc.Spec.CABundleRef)}
+	switch a := pc.Spec.Auth; {
+	case a.Token != nil:
+		c.token = clusterKey(&a.Token.SecretRef)
+	case a.AppRole != nil:
+		c.appRole, c.secretID = &a.AppRole.AppRole, clusterKey(&a.AppRole.SecretRef)
+	case a.Kubernetes != nil:
+		c.kubernetes = &a.Kubernetes.Kubernetes
+		c.serviceAccount = types.NamespacedName{Namespace: a.Kubernetes.ServiceAccountRef.Namespace, Name: a.Kubernetes.ServiceAccountRef.Name}
+	}
+	return c
 }
 
 // Connect returns the provider config of a managed resource and a client. The client logs in with
@@ -112,10 +109,7 @@ func (b *OpenBao) Connect(ctx context.Context, mg resource.ModernManaged) (*Open
 	if err != nil {
 		return nil, nil, err
 	}
-	c, err := OpenBaoConfigOf(o)
-	if err != nil {
-		return nil, nil, err
-	}
+	c := OpenBaoConfigOf(o)
 	cl, err := b.Client(ctx, c)
 	if err != nil && meta.WasDeleted(mg) {
 		// In a namespace that is being deleted, the Secret can be deleted before the managed

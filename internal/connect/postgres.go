@@ -3,7 +3,6 @@ package connect
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -74,9 +73,8 @@ func (c *PostgresConfig) Secrets() []types.NamespacedName {
 }
 
 // PostgresConfigOf converts a ProviderConfig or ClusterProviderConfig.
-func PostgresConfigOf(o client.Object) (*PostgresConfig, error) {
-	switch pc := o.(type) {
-	case *v1alpha1.ProviderConfig:
+func PostgresConfigOf(o resource.ProviderConfig) *PostgresConfig {
+	if pc, ok := o.(*v1alpha1.ProviderConfig); ok {
 		c := &PostgresConfig{
 			Object: pc, Server: pc.Spec.ServerSpec, Heartbeat: heartbeatOf(pc.Status),
 			credentials: types.NamespacedName{Namespace: pc.Namespace, Name: pc.Spec.Credentials.SecretRef.Name},
@@ -86,21 +84,19 @@ func PostgresConfigOf(o client.Object) (*PostgresConfig, error) {
 		if r := pc.Spec.ClientCertificateRef; r != nil {
 			c.clientCert = &types.NamespacedName{Namespace: pc.Namespace, Name: r.Name}
 		}
-		return c, nil
-	case *v1alpha1.ClusterProviderConfig:
-		c := &PostgresConfig{
-			Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, Limits: pc.Spec.Limits, Heartbeat: heartbeatOf(pc.Status),
-			credentials: types.NamespacedName{Namespace: pc.Spec.Credentials.SecretRef.Namespace, Name: pc.Spec.Credentials.SecretRef.Name},
-			keys:        pc.Spec.Credentials.CredentialKeys,
-			ca:          clusterKey(pc.Spec.CABundleRef),
-		}
-		if r := pc.Spec.ClientCertificateRef; r != nil {
-			c.clientCert = &types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
-		}
-		return c, nil
-	default:
-		return nil, fmt.Errorf("%T is not a provider config of PostgreSQL", o)
+		return c
 	}
+	pc := o.(*v1alpha1.ClusterProviderConfig)
+	c := &PostgresConfig{
+		Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, Limits: pc.Spec.Limits, Heartbeat: heartbeatOf(pc.Status),
+		credentials: types.NamespacedName{Namespace: pc.Spec.Credentials.SecretRef.Namespace, Name: pc.Spec.Credentials.SecretRef.Name},
+		keys:        pc.Spec.Credentials.CredentialKeys,
+		ca:          clusterKey(pc.Spec.CABundleRef),
+	}
+	if r := pc.Spec.ClientCertificateRef; r != nil {
+		c.clientCert = &types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
+	}
+	return c
 }
 
 func heartbeatOf(s v1alpha1.ProviderConfigStatus) postgresql.Heartbeat {
@@ -118,10 +114,7 @@ func (p *Postgres) Connect(ctx context.Context, mg resource.ModernManaged) (*Pos
 	if err != nil {
 		return nil, nil, err
 	}
-	c, err := PostgresConfigOf(o)
-	if err != nil {
-		return nil, nil, err
-	}
+	c := PostgresConfigOf(o)
 	i, err := p.Instance(ctx, c)
 	if err != nil && meta.WasDeleted(mg) {
 		// In a namespace that is being deleted, the Secret can be deleted before the managed

@@ -252,10 +252,7 @@ func TestUsage(t *testing.T) {
 
 // TestPostgresConfigOf verifies the other fields of a PostgresConfig.
 func TestPostgresConfigOf(t *testing.T) {
-	c, err := PostgresConfigOf(localPostgres())
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := PostgresConfigOf(localPostgres())
 	if got := c.VerifyInterval(time.Hour); got != time.Hour {
 		t.Errorf("want the default interval, got %s", got)
 	}
@@ -266,13 +263,10 @@ func TestPostgresConfigOf(t *testing.T) {
 	if diff := cmp.Diff([]types.NamespacedName{{Namespace: "shop", Name: "login"}}, c.Secrets()); diff != "" {
 		t.Errorf("Secrets(): -want, +got:\n%s", diff)
 	}
-	if _, err := PostgresConfigOf(baoSecret("", "")); err == nil {
-		t.Error("want an error for an object that is not a provider config")
-	}
 
 	a := newAPI(t, secret("shop", "login", "user", "pass"), localPostgres())
 	a.fail = errBoom
-	_, _, err = NewPostgres(a, NewSecrets(a, a), nil).Connect(t.Context(), database(KindProviderConfig, "default"))
+	_, _, err := NewPostgres(a, NewSecrets(a, a), nil).Connect(t.Context(), database(KindProviderConfig, "default"))
 	if !errors.Is(err, errBoom) {
 		t.Errorf("want errBoom, got %v", err)
 	}

@@ -46,7 +46,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	start := func(context.Context) error {
 		for _, c := range controllers() {
 			err := setup.Gated(o, c.name, func() error {
-				if err := setup.Served(context.Background(), mgr.GetRESTMapper(), c.kinds...); err != nil {
+				if err := setup.WaitUntilServed(context.Background(), mgr.GetRESTMapper(), c.kinds...); err != nil {
 					return err
 				}
 				for _, k := range c.kinds {

@@ -26,15 +26,11 @@ type CLI struct {
 // Run compares all definitions.
 func (c *CLI) Run() error {
 	var found []string
-	err := filepath.WalkDir(c.Released, func(path string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(c.Released), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		name, err := filepath.Rel(c.Released, path)
-		if err != nil {
-			return err
-		}
-		released, err := read(path)
+		released, err := read(filepath.Join(c.Released, name))
 		if err != nil {
 			return err
 		}

@@ -32,18 +32,10 @@ func ConfigGroup(o setup.Options) setup.ConfigGroup {
 			v1alpha1.BaoSecretGroupVersionKind,
 			accessv1alpha1.Policy_GroupVersionKind, accessv1alpha1.KubernetesAuthRole_GroupVersionKind, accessv1alpha1.AppRole_GroupVersionKind,
 		},
-		Secrets: secretsOf,
+		Secrets: func(pc resource.ProviderConfig) []types.NamespacedName { return connect.OpenBaoConfigOf(pc).Secrets() },
 		Probe:   func(ctx context.Context, pc resource.ProviderConfig) bool { return probe(ctx, o.OpenBao, pc) },
 		Forget:  o.OpenBao.Forget,
 	}
-}
-
-func secretsOf(pc resource.ProviderConfig) []types.NamespacedName {
-	c, err := connect.OpenBaoConfigOf(pc)
-	if err != nil {
-		return nil
-	}
-	return c.Secrets()
 }
 
 // probe checks the server and the credential of a provider config, and sets its status. It reports
@@ -69,10 +61,7 @@ func probe(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig
 
 func check(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig) (v1alpha1.ServerObservation, xpv2.ConditionReason, error) {
 	var server v1alpha1.ServerObservation
-	c, err := connect.OpenBaoConfigOf(pc)
-	if err != nil {
-		return server, v1alpha1.ReasonFailed, err
-	}
+	c := connect.OpenBaoConfigOf(pc)
 	cl, err := bao.Client(ctx, c)
 	if err != nil {
 		return server, baosecret.ReasonOf(err), err

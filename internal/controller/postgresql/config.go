@@ -41,19 +41,11 @@ func ConfigGroup(kube client.Reader, o setup.Options) setup.ConfigGroup {
 	return setup.ConfigGroup{
 		GroupVersion: v1alpha1.SchemeGroupVersion,
 		Users:        []schema.GroupVersionKind{v1alpha1.PGDatabaseGroupVersionKind, v1alpha1.PGLoginGroupVersionKind},
-		Secrets:      secretsOf,
+		Secrets:      func(pc resource.ProviderConfig) []types.NamespacedName { return connect.PostgresConfigOf(pc).Secrets() },
 		Probe:        p.probe,
 		Interval:     postgresql.HeartbeatInterval,
 		Forget:       o.Postgres.Forget,
 	}
-}
-
-func secretsOf(pc resource.ProviderConfig) []types.NamespacedName {
-	c, err := connect.PostgresConfigOf(pc)
-	if err != nil {
-		return nil
-	}
-	return c.Secrets()
 }
 
 type prober struct {
@@ -69,10 +61,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	status := statusOf(pc)
 	status.ObservedGeneration = pc.GetGeneration()
 
-	c, err := connect.PostgresConfigOf(pc)
-	if err != nil {
-		return unhealthy(pc, err)
-	}
+	c := connect.PostgresConfigOf(pc)
 	i, err := p.postgres.Instance(ctx, c)
 	if err != nil {
 		return unhealthy(pc, err)

@@ -16,9 +16,9 @@ const (
 	servedTimeout = 30 * time.Second
 	servedPoll    = 200 * time.Millisecond
 
-	// missingLogged is how long the provider waits for a kind before it logs that the kind is
+	// missingLogDelay is how long the provider waits for a kind before it logs that the kind is
 	// missing.
-	missingLogged = 30 * time.Second
+	missingLogDelay = 30 * time.Second
 )
 
 var missing = prometheus.NewGaugeVec(prometheus.GaugeOpts{
@@ -28,9 +28,9 @@ var missing = prometheus.NewGaugeVec(prometheus.GaugeOpts{
 
 func init() { metrics.Registry.MustRegister(missing) }
 
-// Served waits until the discovery of the API server lists all kinds. A CustomResourceDefinition is
+// WaitUntilServed waits until the discovery of the API server lists all kinds. A CustomResourceDefinition is
 // Established shortly before that.
-func Served(ctx context.Context, mapper meta.RESTMapper, kinds ...schema.GroupVersionKind) error {
+func WaitUntilServed(ctx context.Context, mapper meta.RESTMapper, kinds ...schema.GroupVersionKind) error {
 	for _, k := range kinds {
 		var last error
 		err := wait.PollUntilContextTimeout(ctx, servedPoll, servedTimeout, true, func(context.Context) (bool, error) {
@@ -63,11 +63,11 @@ func Gated(o Options, controller string, start func() error, kinds ...schema.Gro
 }
 
 // reportMissing reports a kind that a controller waits for in a metric, and in the log when it is
-// still missing after missingLogged.
+// still missing after missingLogDelay.
 func reportMissing(o Options, controller string, kind schema.GroupVersionKind) {
 	name := kind.GroupKind().String()
 	missing.WithLabelValues(name).Set(1)
-	log := time.AfterFunc(missingLogged, func() {
+	log := time.AfterFunc(missingLogDelay, func() {
 		o.Logger.Info("Controller waits for a kind that the API server does not serve. Is it activated by a ManagedResourceActivationPolicy?", "controller",
 			controller, "kind", name)
 	})

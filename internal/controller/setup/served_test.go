@@ -27,7 +27,7 @@ func (m *lateMapper) RESTMapping(gk schema.GroupKind, _ ...string) (*meta.RESTMa
 // TestServed verifies that Served waits for a kind that discovery does not list yet.
 func TestServed(t *testing.T) {
 	m := &lateMapper{unknown: 2}
-	if err := Served(t.Context(), m, v1alpha1.BaoSecretGroupVersionKind); err != nil || m.asked != 3 {
+	if err := WaitUntilServed(t.Context(), m, v1alpha1.BaoSecretGroupVersionKind); err != nil || m.asked != 3 {
 		t.Errorf("want success at the third call, got %d calls and error %v", m.asked, err)
 	}
 }

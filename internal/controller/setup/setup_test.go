@@ -62,7 +62,7 @@ func TestMissingKind(t *testing.T) {
 			t.Fatal(err)
 		}
 		g.Set(served, true)
-		time.Sleep(2 * missingLogged)
+		time.Sleep(2 * missingLogDelay)
 		synctest.Wait()
 		if len(lines) != 1 || !strings.Contains(lines[0], "Absent.example.org") || started {
 			t.Errorf("want one line about the missing kind and no start, got %q and started %t", lines, started)

@@ -101,7 +101,7 @@ func (e *external) owner(ctx context.Context, mg *v1alpha1.BaoSecret, r kvSecret
 	}
 	id := identity{controlPlane: e.controlPlane, ownerUID: string(o.UID), owner: o.Namespace + "/" + o.Name, holder: string(mg.GetUID())}
 	if e.cfg.Server.AdoptRetained && o.Namespace != "" && r.metadata != nil && r.metadata.CustomMetadata[tagRetained] != "" {
-		id.retainedSince, err = connect.RetainedSince(ctx, e.live, o.Namespace)
+		id.retainedSince, err = connect.NamespaceCreationTime(ctx, e.live, o.Namespace)
 	}
 	return id, err
 }

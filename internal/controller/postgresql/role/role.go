@@ -144,7 +144,7 @@ func (c *Client) Reservation(ctx context.Context, mg setup.Object, server *postg
 		rules.ControlPlanes = append(rules.ControlPlanes, o.From)
 	}
 	if c.Config.Server.AdoptRetained && server.Retained() && id.Namespace != "" {
-		rules.RetainedSince, err = connect.RetainedSince(ctx, c.Live, id.Namespace)
+		rules.RetainedSince, err = connect.NamespaceCreationTime(ctx, c.Live, id.Namespace)
 	}
 	return postgresql.Reservation{
 		Names: c.Names, AdoptionRules: rules, DeletionPolicy: string(specOf(mg).deletionPolicy), MaxDatabases: int(c.Config.Limits.DatabasesPerNamespace),
