@@ -28,11 +28,12 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 		status.Phase, cause = v1alpha1.PhaseCredentialProjected, logins
 	}
 	ready := status.Phase == v1alpha1.PhaseReady
-	status.ObservedGeneration = composite.ObservedGeneration(xr, t.Subject, ready)
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(status)
 	if err != nil {
 		return nil, fmt.Errorf("cannot render status: %w", err)
 	}
+	// The type would omit 0, which tells clients that the status is not current.
+	fields["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, ready)
 	out := &composite.Composition{
 		Resources:    t.Resources,
 		Status:       fields,

@@ -31,7 +31,7 @@ status:
     status: "False"
     type: DatabaseReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: Access to the record is being set up.
+    message: Access to the KV secret is being set up.
     reason: Waiting
     status: "False"
     type: AccessReady
@@ -60,6 +60,7 @@ status:
     status: "False"
     type: Ready
   database: shop_orders
+  deletionPolicy: Retain
   host: postgresql.databases.svc
   observedGeneration: 0
   owner: shop_orders

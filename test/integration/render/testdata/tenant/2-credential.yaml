@@ -33,7 +33,7 @@ status:
     status: "False"
     type: DatabaseReady
   - lastTransitionTime: "2024-01-01T00:00:00Z"
-    message: Access to the record is being set up.
+    message: Access to the KV secret is being set up.
     reason: Waiting
     status: "False"
     type: AccessReady
