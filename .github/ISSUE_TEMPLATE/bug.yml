@@ -24,7 +24,7 @@ body:
   id: happened
   attributes:
     label: What happened, and what should have
-    description: In which order; what the server outside looks like (owner of the database, metadata of the record, list of teams)
+    description: In which order; the state of the external server (owner of the database, metadata of the KV secret, list of teams)
   validations: {required: true}
 - type: textarea
   id: logs

@@ -1,8 +1,8 @@
 package contract
 
-// budget returns the values that the rules may read. It reports whether their total size is over
-// the limit.
-func (f *findings) budget(rules []compiledRule, data map[string][]byte) (readable map[string][]byte, over bool) {
+// readableValues returns the values that the rules need, except those above MaxValueBytes. It
+// reports whether their total size exceeds MaxTotalBytes. Each exceeded limit adds a violation.
+func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) (readable map[string][]byte, over bool) {
 	readable = map[string][]byte{}
 	total := 0
 	read := func(key string) {
@@ -33,9 +33,9 @@ func (f *findings) budget(rules []compiledRule, data map[string][]byte) (readabl
 	return readable, false
 }
 
-// patternBudget reports whether the patterns may run: all of them or none, so that their order does
-// not matter.
-func (f *findings) patternBudget(rules []compiledRule, readable map[string][]byte) bool {
+// patternsWithinBudget reports whether matching all patterns costs at most MaxPatternWork. If not,
+// it adds a violation and no pattern runs, so that their order does not matter.
+func (f *findings) patternsWithinBudget(rules []compiledRule, readable map[string][]byte) bool {
 	work := int64(0)
 	for _, r := range rules {
 		if value, ok := readable[r.Name]; ok && r.pattern != nil {

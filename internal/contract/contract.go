@@ -138,8 +138,8 @@ func Evaluate(rules []Rule, data map[string][]byte, now time.Time) Result {
 		return f.result()
 	}
 
-	readable, over := f.budget(compiled, data)
-	patterns := !over && f.patternBudget(compiled, readable)
+	readable, over := f.readableValues(compiled, data)
+	patterns := !over && f.patternsWithinBudget(compiled, readable)
 	for _, r := range compiled {
 		if _, ok := data[r.Name]; !ok {
 			if r.IsRequired() {

@@ -285,7 +285,7 @@ spec:
 # Crossplane lists in spec.crossplane.resourceRefs what a composite is composed of. It adopts a
 # listed object that has no controller, and applies it with its own permissions. So a user who could add
 # to the list could have Crossplane use a ClusterProviderConfig for an object of their own, with the
-# record or database of another team. Adding to the list needs permission to update
+# KV secret or database of another team. Adding to the list needs permission to update
 # ClusterProviderConfigs, which Crossplane has.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

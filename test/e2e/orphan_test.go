@@ -46,7 +46,7 @@ func TestCredentialsDeletedFirst(t *testing.T) {
 		t.Error("the condition has no message")
 	}
 	deleteNamespace(t, ns)
-	same(t, "after the release", before, snapshot(t, named(ns), "none"), "database/oid", "role/oid", "role/rolpassword")
+	same(t, "after orphaning", before, snapshot(t, named(ns), "none"), "database/oid", "role/oid", "role/rolpassword")
 }
 
 // TestStatusOfAnotherObject verifies that updating the status of a recreated object is a conflict,

@@ -47,7 +47,7 @@ func TestTools(t *testing.T) {
 	}
 
 	// crossplane resource trace shows the composed resources of each object.
-	for claim, parts := range map[string][]string{
+	for claim, composed := range map[string][]string{
 		"tenant.terdut.ryuvia.com/bills":  {"PGDatabase/", "BaoSecret/", "ExternalSecret/", "Policy/", "KubernetesAuthRole/", "SecretStore/", "ServiceAccount/"},
 		"tenant.terdut.ryuvia.com/terdut": {"PGDatabase/", "BaoSecret/", "ExternalSecret/", "SecretStore/"},
 		"terdutserver.terdut.ryuvia.com/terdut": {
@@ -56,17 +56,17 @@ func TestTools(t *testing.T) {
 		"terdutteam.terdut.ryuvia.com/shop":       {" Team/", "EscalationPolicy/", "DeadmanSwitch/", "Integration/"},
 		"secretcontract.terdut.ryuvia.com/orders": {"SecretCheck/"},
 	} {
-		parts = append(parts, behindInTrees(claim)...)
+		composed = append(composed, behindInTrees(claim)...)
 		tree := trace(claim)
 		lines := strings.Split(strings.TrimSpace(tree), "\n")
-		for _, part := range parts {
-			i := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, part) })
-			says := strings.Contains(lines[max(i, 0)], "True") || slices.Contains(silentInTrees, part)
+		for _, want := range composed {
+			i := slices.IndexFunc(lines, func(l string) bool { return strings.Contains(l, want) })
+			says := strings.Contains(lines[max(i, 0)], "True") || slices.Contains(silentInTrees, want)
 			if i < 0 || !strings.ContainsAny(lines[i], "├└") || !says {
-				t.Errorf("crossplane resource trace %s does not show %s:\n%s", claim, part, tree)
+				t.Errorf("crossplane resource trace %s does not show %s:\n%s", claim, want, tree)
 			}
 		}
-		if len(lines) != 2+len(parts) || strings.Contains(tree, "Error") {
+		if len(lines) != 2+len(composed) || strings.Contains(tree, "Error") {
 			t.Errorf("crossplane resource trace %s shows too much, or errors:\n%s", claim, tree)
 		}
 	}

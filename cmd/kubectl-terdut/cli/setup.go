@@ -60,7 +60,8 @@ type setup struct {
 	postgresHost, openbaoURL string
 	postgresPort             int64
 	timeout                  time.Duration
-	// addresses are those of the flags, by their fields in the ClusterProviderConfigs.
+	// addresses has the address flags that the user has set. The keys are the field names in the
+	// spec of a ClusterProviderConfig.
 	addresses map[string]any
 	// roleID of the provider's role in OpenBao.
 	roleID string
@@ -121,8 +122,8 @@ func (s *setup) run(ctx context.Context, _ []string) error {
 	return nil
 }
 
-// setAddresses sets the addresses for the cluster that have no flag. They are those that this
-// machine uses, unless only this machine can use them.
+// setAddresses sets the addresses at which the cluster reaches the servers. Unset flags default to
+// PGHOST, PGPORT and BAO_ADDR. It rejects a default that is a loopback address or a Unix socket.
 func (s *setup) setAddresses(context.Context) error {
 	s.addresses = map[string]any{}
 	if s.postgresPort != 0 {
@@ -145,7 +146,7 @@ func (s *setup) setAddresses(context.Context) error {
 			return fmt.Errorf("the cluster cannot use the address in %s: set --%s", a.variable, a.flag)
 		}
 	}
-	// With PGHOSTADDR, the port is often one of this machine that is forwarded.
+	// With PGHOSTADDR, PGPORT is often the local end of a port-forward.
 	if s.addresses["host"] == nil && s.postgresPort == 0 && os.Getenv("PGHOSTADDR") == "" {
 		s.postgresPort, _ = strconv.ParseInt(os.Getenv("PGPORT"), 10, 64) // The login reports an invalid port.
 	}
@@ -329,7 +330,7 @@ func (s *setup) createSecret(ctx context.Context, name string, data map[string][
 	})
 }
 
-// createConfigs creates the ClusterProviderConfigs default.
+// createConfigs creates both ClusterProviderConfigs with the name "default".
 func (s *setup) createConfigs(ctx context.Context) error {
 	server := map[string]any{
 		"host": s.postgresHost, "port": s.postgresPort,

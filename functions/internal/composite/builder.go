@@ -123,7 +123,7 @@ func (c *Composed[Spec, Status]) Current() Conditions { return c.Conditions.If(c
 // Condition returns the first of the current conditions that is not True, as a condition of the
 // composite resource.
 func (c *Composed[Spec, Status]) Condition(conditionType string, types ...xpv2.ConditionType) Condition {
-	return First(conditionType, c.String(), c.Current(), types...)
+	return FirstNotTrue(conditionType, c.String(), c.Current(), types...)
 }
 
 // String returns the kind and the name, for messages.

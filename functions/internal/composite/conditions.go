@@ -36,13 +36,15 @@ func False(conditionType, reason, format string, args ...any) Condition {
 	return Condition{Type: conditionType, Status: corev1.ConditionFalse, Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
-// First returns the first condition of a managed resource that is not True, or Available.
-func First(conditionType, name string, a Conditions, types ...xpv2.ConditionType) Condition {
+// FirstNotTrue checks the given condition types of the named managed resource, in order. It
+// converts the first that is not True to the condition conditionType of the composite resource. If
+// all are True, it returns Available.
+func FirstNotTrue(conditionType, name string, observed Conditions, types ...xpv2.ConditionType) Condition {
 	for _, ct := range types {
-		c, ok := a.Get(ct)
+		c, ok := observed.Get(ct)
 		if !ok || ct == xpv2.TypeSynced && c.Status != corev1.ConditionTrue {
 			// Some errors, for example an unreachable server, are only reported in Ready.
-			if r, current := a.Get(xpv2.TypeReady); current && r.Status != corev1.ConditionTrue && r.Reason != "" && r.Reason != xpv2.ReasonCreating {
+			if r, current := observed.Get(xpv2.TypeReady); current && r.Status != corev1.ConditionTrue && r.Reason != "" && r.Reason != xpv2.ReasonCreating {
 				c, ok = r, true
 			}
 		}

@@ -42,7 +42,8 @@ type Subject struct {
 	types.NamespacedName
 	UID    types.UID
 	Labels map[string]string
-	// Generation of the subject with the spec of the composite resource. It is 0 if ClaimDiffers.
+	// Generation is the subject's generation that matches the spec of the composite resource. It is
+	// 0 if ClaimDiffers.
 	Generation int64
 	// ClaimDiffers is true while the claim and the composite resource have different specs.
 	ClaimDiffers bool

@@ -80,7 +80,7 @@ func (s Store) Reference() v1alpha1.SecretStoreReference {
 	return v1alpha1.SecretStoreReference{Kind: StoreKind, Name: s.Name}
 }
 
-// Valid reports whether External Secrets could log in with the store.
+// Valid reports whether External Secrets has logged in with the store.
 func (s Store) Valid() bool { return s.Conditions.WasTrue(xpv2.TypeReady) }
 
 // Invalid reports whether External Secrets has tried to log in with the store, and failed.
@@ -108,9 +108,9 @@ func (s Store) NamespaceCondition(conditionType string) composite.Condition {
 		"External Secrets tries again every few minutes.", s, s.Spec.Provider.Vault.Auth.Kubernetes.Role)
 }
 
-// Method returns the access method if the spec only has a secretStoreRef: Shared for a store that
-// the user has chosen, else the administrator's default. It is empty until the provider reports the
-// default.
+// Method returns the access method for a spec that sets none. If the user has changed
+// secretStoreRef from its default, the method is Shared. Otherwise it is the default method of the
+// provider config, or empty until the BaoSecret reports that.
 func (d *Delivery) Method(named v1alpha1.SecretStoreReference) openbaov1alpha1.AccessMethod {
 	switch {
 	case named != SharedStore:
@@ -121,7 +121,8 @@ func (d *Delivery) Method(named v1alpha1.SecretStoreReference) openbaov1alpha1.A
 	return d.KV().Access.Default
 }
 
-// SwitchingTo reports whether the ExternalSecret exists, and has not read through a store yet.
+// SwitchingTo reports whether the ExternalSecret exists, and has not read through the given store
+// yet.
 func (d *Delivery) SwitchingTo(store v1alpha1.SecretStoreReference) bool {
 	return d.ExternalSecret.Exists && (d.ExternalSecret.Spec.SecretStoreRef != store || !d.Synced())
 }

@@ -44,7 +44,8 @@ func validateMount(mount string) error {
 	return nil
 }
 
-// validateSegments returns an error without the subject of the sentence.
+// validateSegments validates the segments of a path. The caller prefixes the error with what it has
+// validated.
 func validateSegments(p string) error {
 	if p == "" {
 		return errors.New("must not be empty")

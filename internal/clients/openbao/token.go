@@ -224,8 +224,8 @@ func (c *Client) replace(ctx context.Context, denied string) (token string, logi
 	return s.token, true
 }
 
-// allowReplace ends the delay after a login that helped: the previous token was not valid any more,
-// for example because of its number of uses, and the next one can end as early.
+// allowReplace resets replaceDelay after a new token has fixed a denied request. The previous token
+// was invalid, for example because of its use limit. The same can happen to the new token.
 func (c *Client) allowReplace(ctx context.Context) {
 	if c.session.acquire(ctx) == nil {
 		c.session.replaceAt = time.Time{}

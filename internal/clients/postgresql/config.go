@@ -64,10 +64,10 @@ type Config struct {
 	// UID is the uid of the provider config. Without it, a restored copy of the cluster is not
 	// recognised.
 	UID string
-	// Heartbeat is the one that the cluster has stored.
+	// Heartbeat is the heartbeat in the status of the provider config.
 	Heartbeat Heartbeat
-	// TakeOver lets the cluster replace another one with the same identity that was not active
-	// since this time.
+	// TakeOver lets a restored cluster take the server over from the original cluster, if the
+	// original has not been active since this time.
 	TakeOver time.Time
 	// Hook is for tests. It is called before each statement that writes, and before each commit. If
 	// it returns an error, the statement does not run.
@@ -184,8 +184,8 @@ func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx
 		"application_name": i.cfg.ApplicationName,
 		"client_encoding":  "UTF8",
 		// The owner of a database can create functions in its schemas and change its defaults.
-		// These settings prevent that they affect the provider. Only default_transaction_read_only
-		// is kept, because a full server reports it.
+		// These settings protect the provider's sessions from both. They do not override
+		// default_transaction_read_only, which some servers set when their disk is full.
 		"search_path":                         "pg_catalog, pg_temp", // By default, pg_temp is the first schema.
 		"role":                                "none",
 		"statement_timeout":                   "0",

@@ -121,7 +121,7 @@ type Facts struct {
 	Database    *DatabaseFacts
 	RoleRow     *RegistryRow
 	DatabaseRow *RegistryRow
-	// FewConnections is true if applications have left at most one connection of the limit of the
+	// FewConnections is true if at most one connection is free within the connection limit of the
 	// role or the database.
 	FewConnections bool
 	// ManagerIsMember is true if the management role has the privileges of the role and can use

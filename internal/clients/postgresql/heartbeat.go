@@ -12,7 +12,8 @@ const (
 	HeartbeatInterval = time.Minute
 	// CheckCopy caches its result for these durations.
 	successTTL, refusalTTL = 3 * HeartbeatInterval, 30 * time.Second
-	// silentBeats is how often a process must find the same heartbeat again before it writes one.
+	// silentBeats is how many times a process must read an unchanged heartbeat before it writes its
+	// own.
 	silentBeats = 2
 )
 
@@ -58,7 +59,8 @@ type heartbeatMonitor struct {
 	lock   chan struct{} // A semaphore for the other fields.
 	stored Heartbeat
 	// seen is the last heartbeat that Beat found or wrote. It is known even if another client has
-	// reverted the status of the config. repeats is how often no other process has changed it.
+	// reverted the status of the config. repeats counts the beats in which no other process has
+	// changed seen.
 	seen    time.Time
 	repeats int
 	// refusal is the cached result of CheckCopy.

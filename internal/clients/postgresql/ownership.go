@@ -327,9 +327,9 @@ func (in ownershipInput) fromOtherControlPlane() bool {
 		slices.Contains(in.AdoptionRules.ControlPlanes, in.Row.Owner.ControlPlane)
 }
 
-// retainedByPredecessor reports whether the owner can take over the object of its predecessor. That
-// had the same namespace and name, and was also either a composite or a managed resource without
-// one.
+// retainedByPredecessor reports whether the owner can take over the object of its predecessor. Both
+// must have the same namespace and name. Both must be composites, or both must be managed resources
+// without a composite.
 func (in ownershipInput) retainedByPredecessor() bool {
 	since := in.AdoptionRules.RetainedSince
 	if since.IsZero() || in.Row == nil || in.Row.State != StateRetained || in.Row.CreatedAt.Before(since) {

@@ -70,7 +70,7 @@ type RegistryRow struct {
 }
 
 // ensureRegistry creates the registry database and its schema if they do not exist. Concurrent
-// callers wait for the first one, so that they open no connections in vain.
+// callers wait for the first one, to avoid unnecessary connections.
 func (i *Instance) ensureRegistry(ctx context.Context) error {
 	name := i.cfg.RegistryDatabase
 	if err := i.wait(ctx, i.registryLock, name); err != nil {
@@ -96,7 +96,8 @@ func (i *Instance) ensureRegistry(ctx context.Context) error {
 	return err
 }
 
-// ensureSchema creates the schema, and closes a database that only has the registry to other roles.
+// ensureSchema creates the schema. If the database only has the registry, it also revokes the
+// access of other roles.
 func (s *session) ensureSchema(ctx context.Context) error {
 	name := s.database
 	if err := s.lock(ctx, name, lockKey("schema", registrySchema)); err != nil {
@@ -179,7 +180,8 @@ func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err 
 		return err
 	}
 	if f.WouldCreate(KindDatabase, r) && r.MaxDatabases > 0 {
-		// With this lock, two new databases count each other.
+		// The lock serialises quota checks, so that concurrent reservations cannot exceed the
+		// quota.
 		if err := s.lock(ctx, r.Database, lockKey("namespace", r.Owner.ControlPlane+" "+r.Owner.Namespace)); err != nil {
 			return err
 		}

@@ -9,7 +9,7 @@ import (
 // A DatabaseUsage has the connections to a database.
 type DatabaseUsage struct {
 	Database string
-	// Holder is that of the registered owner.
+	// Holder is the UID of the managed resource in the registry row, see Owner.
 	Holder string
 	// Connections are those that ConnectionLimit applies to.
 	Connections int

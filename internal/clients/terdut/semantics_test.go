@@ -179,7 +179,7 @@ func TestNotFoundDetection(t *testing.T) {
 			check(t, w.admin.DeleteServiceAccountKey(w.ctx, w.account.ID, w.account.Key.ID))
 		}, terdut.ReasonUnauthorized},
 		"Reset":     {"A server that was reset", func(t *testing.T, w *world) { check(t, w.server.Forget(w.ctx)) }, terdut.ReasonUnauthorized},
-		"Forbidden": {"Lost rights", fault(terdutserver.Fault{Status: 403}), terdut.ReasonForbidden},
+		"Forbidden": {"Lost permissions", fault(terdutserver.Fault{Status: 403}), terdut.ReasonForbidden},
 		"Internal":  {"A failure", fault(terdutserver.Fault{Status: 500}), terdut.ReasonUnavailable},
 	}
 	for name, tc := range cases {

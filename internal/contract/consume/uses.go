@@ -37,7 +37,7 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 	}
 	for i, v := range pod.Volumes {
 		for _, s := range sources(v, target.Secret) {
-			u.add(element("volumes", i, v.Name)+s.path, s.form, false, u.files(s)...)
+			u.add(element("volumes", i, v.Name)+s.path, s.form, false, u.volumeProblems(s)...)
 		}
 	}
 
@@ -49,12 +49,13 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 		})
 	}
 	for _, c := range containers {
-		u.container(c)
+		u.addContainer(c)
 	}
 	slices.SortStableFunc(u.list, func(a, b Use) int { return cmp.Compare(a.Path, b.Path) })
 	return u.list
 }
 
+// uses collects the references of one pod to the Secret.
 type uses struct {
 	target Target
 	list   []Use
@@ -65,14 +66,14 @@ func (u *uses) add(path string, form string, needsRestart bool, reasons ...contr
 	u.list = append(u.list, Use{Path: path, Form: form, NeedsRestart: needsRestart, Reasons: slices.Compact(reasons)})
 }
 
-func (u *uses) container(c *container) {
+func (u *uses) addContainer(c *container) {
 	for i, e := range c.Env {
 		if e.ValueFrom == nil || e.ValueFrom.SecretKeyRef == nil || e.ValueFrom.SecretKeyRef.Name != u.target.Secret {
 			continue
 		}
 		ref := e.ValueFrom.SecretKeyRef
 		var reasons []contract.Reason
-		if isTrue(ref.Optional) && u.required(func(r contract.Rule) bool { return r.Name == ref.Key }) {
+		if isTrue(ref.Optional) && u.anyRequired(func(r contract.Rule) bool { return r.Name == ref.Key }) {
 			reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
 		}
 		if u.absent(ref.Key) {
@@ -86,10 +87,10 @@ func (u *uses) container(c *container) {
 			continue
 		}
 		var reasons []contract.Reason
-		if isTrue(source.SecretRef.Optional) && u.required(func(contract.Rule) bool { return true }) {
+		if isTrue(source.SecretRef.Optional) && u.anyRequired(func(contract.Rule) bool { return true }) {
 			reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
 		}
-		if u.required(func(r contract.Rule) bool { return !contract.PortableVariable(source.Prefix + r.Name) }) {
+		if u.anyRequired(func(r contract.Rule) bool { return !contract.PortableVariable(source.Prefix + r.Name) }) {
 			reasons = append(reasons, contract.ReasonKeyNotPortable)
 		}
 		u.add(fmt.Sprintf("%s.envFrom[%d]", c.path, i), FormEnvFrom, true, reasons...)
@@ -111,16 +112,16 @@ func (u *uses) container(c *container) {
 	}
 }
 
-// files returns the reasons for a volume.
-func (u *uses) files(s source) []contract.Reason {
+// volumeProblems returns the reasons why a volume may not deliver the keys of the Secret.
+func (u *uses) volumeProblems(s source) []contract.Reason {
 	var reasons []contract.Reason
-	if isTrue(s.optional) && u.required(func(contract.Rule) bool { return true }) {
+	if isTrue(s.optional) && u.anyRequired(func(contract.Rule) bool { return true }) {
 		reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
 	}
 	listed := func(key string) bool {
 		return slices.ContainsFunc(s.items, func(i corev1.KeyToPath) bool { return i.Key == key })
 	}
-	if len(s.items) > 0 && u.required(func(r contract.Rule) bool { return !listed(r.Name) }) {
+	if len(s.items) > 0 && u.anyRequired(func(r contract.Rule) bool { return !listed(r.Name) }) {
 		reasons = append(reasons, contract.ReasonKeyNotProjected)
 	}
 	if slices.ContainsFunc(s.items, func(i corev1.KeyToPath) bool { return u.absent(i.Key) }) {
@@ -152,8 +153,8 @@ func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	return false
 }
 
-// required reports whether the predicate holds for a required key.
-func (u *uses) required(predicate func(contract.Rule) bool) bool {
+// anyRequired reports whether the rule of any required key matches the predicate.
+func (u *uses) anyRequired(predicate func(contract.Rule) bool) bool {
 	return slices.ContainsFunc(u.target.Rules, func(r contract.Rule) bool { return r.IsRequired() && predicate(r) })
 }
 

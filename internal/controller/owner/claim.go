@@ -73,8 +73,8 @@ func Behind(ctx context.Context, live client.Reader, o client.Object, composite 
 // replaced with a manifest without spec.resourceRef gets a new composite.
 //
 // It is the right claim if it refers to the composite or is at least as old as the object. Users
-// can write the label with the name of the claim. A wrong label can only prevent that the external
-// resource is deleted.
+// can write the label with the name of the claim. A wrong label can only prevent the deletion of
+// the external resource.
 func hasClaim(ctx context.Context, live client.Reader, o client.Object, ref *metav1.OwnerReference) (bool, error) {
 	name, kind := o.GetLabels()[labelClaim], strings.TrimPrefix(ref.Kind, kindPrefix)
 	if name == "" || kind == ref.Kind || !composes(ref) {

@@ -48,7 +48,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: reader}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: reader}]
 `
 
-// apiServer starts an API server with the kinds of a Tenant and its parts.
+// apiServer starts an API server with the kinds of a Tenant and its composed resources.
 func apiServer(t *testing.T) (*local.Plane, client.Client) {
 	t.Helper()
 	ctx := t.Context()

@@ -69,8 +69,8 @@ func TestRetained(t *testing.T) {
 	}
 	t.Cleanup(bao.Stop)
 
-	// Each Tenant has a database and a record. Only the Tenant live still exists. The Tenant lost
-	// disappeared while the servers did not answer, so its data is not marked as retained.
+	// Each Tenant has a database and a KV secret. Only the Tenant live still exists. The Tenant
+	// lost disappeared while the servers did not answer, so its data is not marked as retained.
 	cfg := postgresql.Config{Host: pg.Host, HostAddr: pg.HostAddr, Port: pg.Port, SSLMode: postgresql.SSLDisable, Username: pg.Superuser, Password: pg.Password}
 	i, err := postgresql.New(cfg)
 	if err != nil {

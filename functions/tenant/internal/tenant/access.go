@@ -20,8 +20,8 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
 
-// accessGroup has Policy and KubernetesAuthRole. Their Go types would add a Terraform provider to
-// the binary, so this file declares the fields that it owns.
+// accessGroup has Policy and KubernetesAuthRole. Importing their Go types would add a Terraform
+// provider to the binary, so this file declares the fields that it owns.
 var accessGroup = schema.GroupVersion{Group: "access.openbao.terdut.ryuvia.com", Version: "v1alpha1"}
 
 type (

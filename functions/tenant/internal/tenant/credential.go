@@ -50,7 +50,8 @@ type credential struct {
 	// Desired user name and rotation. Additional logins have no rotation.
 	username string
 	rotation openbaov1alpha1.Rotation
-	// verified is the version of the KV secret that last logged in to the database.
+	// verified is the version of the KV secret with which the provider last logged in to the
+	// database.
 	verified commonv1alpha1.KVVersion
 }
 
@@ -60,8 +61,8 @@ func (t *tenant) newCredential(suffix, path, secret string) *credential {
 	return &credential{Delivery: d, tenant: t}
 }
 
-// store composes the BaoSecret. It keeps its values while the PGDatabase does not report the
-// connection settings.
+// store composes the BaoSecret. If the PGDatabase reports no connection settings, the BaoSecret
+// keeps its current values.
 func (c *credential) store() {
 	p := openbaov1alpha1.BaoSecretParameters{
 		Data: delivery.SelectKeys(c.BaoSecret.Spec.ForProvider.Data, ownedKeys...), DeletionPolicy: c.tenant.spec.DeletionPolicy,
@@ -118,7 +119,8 @@ func (c *credential) loginIsCurrent() bool {
 	return !c.BaoSecret.Exists || c.verified.Version > 0 && c.verified.Equal(c.KV().KVVersion)
 }
 
-// deliver composes the ExternalSecret. A Secret gets a new password only after it has logged in.
+// deliver composes the ExternalSecret. A Secret gets a new password only after the provider has
+// logged in with that password.
 func (c *credential) deliver() {
 	version := c.KV().KVVersion
 	switch {

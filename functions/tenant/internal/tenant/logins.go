@@ -26,7 +26,7 @@ const (
 	prefixCredential = delivery.ResourceCredential + "-"
 )
 
-// messageNoLogins is for all steps of the creation, which saves updates of the Tenant.
+// messageNoLogins is the same in all steps of the creation, to avoid updates of the Tenant.
 const messageNoLogins = "The additional logins are created after the database is ready."
 
 type loginSpec = composite.ManagedSpec[postgresqlv1alpha1.PGLoginParameters]

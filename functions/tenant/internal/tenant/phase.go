@@ -70,9 +70,9 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 	return v1alpha1.PhasePlanned
 }
 
-// needsAccess reports whether the Tenant is ready only with the wanted access. If its spec does not
-// mention access, that is until the first delivery: the Tenant stays ready when the administrator's
-// default changes.
+// needsAccess reports whether the Tenant is ready only with the wanted access. If the spec sets no
+// access method, this is true only before the first delivery. So the Tenant stays ready when the
+// administrator's default changes.
 func (t *tenant) needsAccess() bool {
 	return t.spec.Access != nil || !t.credential.Written()
 }

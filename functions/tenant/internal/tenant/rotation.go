@@ -17,8 +17,8 @@ import (
 // defaultOverlap is the default of spec.rotation.overlap.
 const defaultOverlap = 24 * time.Hour
 
-// overdueAfter is the time after rotation.every from which a rotation is overdue. Each window returns
-// at least once a week.
+// overdueAfter is the grace period after rotation.every before a rotation is overdue. Each window
+// opens at least once a week.
 const overdueAfter = 7 * 24 * time.Hour
 
 const messageRotationWaits = "The rotation starts after the current credential is delivered and its login is verified."

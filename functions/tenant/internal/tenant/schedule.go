@@ -14,8 +14,8 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// slotLength is how long an automatic rotation can start. It is longer than composite.ReadyTTL, so
-// that Crossplane calls the function in each slot.
+// slotLength is the length of a Tenant's slot: the period in which its automatic rotation can
+// start. It is longer than composite.ReadyTTL, so that Crossplane calls the function in each slot.
 const slotLength = 30 * time.Minute
 
 // rotationTime returns when the next automatic rotation starts. It is zero without a schedule.
@@ -28,7 +28,8 @@ func (t *tenant) rotationTime() time.Time {
 	if r == nil || r.Every == nil || from.IsZero() {
 		return time.Time{}
 	}
-	// The clock of OpenBao can be behind.
+	// The creation time comes from OpenBao's clock. If that is behind, count from the last
+	// scheduled rotation.
 	if last := t.lastRotation().ScheduledTime; last != nil && last.After(from) && !last.After(t.in.Now) {
 		from = last.Time
 	}
@@ -74,13 +75,13 @@ func (t *tenant) createdTime() time.Time {
 // function reads it only before an automatic rotation.
 const requiredInstance = "instance"
 
-// heartbeatValid is how old the heartbeat of a provider that runs can be. It writes one each minute,
-// and waits for two minutes after a start.
-const heartbeatValid = 5 * time.Minute
+// maxHeartbeatAge is the age of the last heartbeat at which the provider counts as stopped. The
+// provider writes a heartbeat each minute, and waits for two minutes after a start.
+const maxHeartbeatAge = 5 * time.Minute
 
-// refreshValid is how old the last refresh of an ExternalSecret can be while External Secrets runs. It
-// refreshes each one once an hour.
-const refreshValid = 2 * time.Hour
+// maxRefreshAge is the age of the last refresh at which External Secrets counts as stopped. It
+// refreshes each ExternalSecret once an hour.
+const maxRefreshAge = 2 * time.Hour
 
 // automaticRotationWaits says why an automatic rotation cannot start now. It is empty if everything
 // that the rotation needs works. Rotations of other Tenants do not count: a user could stop them all
@@ -92,7 +93,7 @@ func (t *tenant) automaticRotationWaits() string {
 	if !t.database.Ready() || !t.credential.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced) || !t.credential.Synced() {
 		return messageRotationWaits
 	}
-	if t.in.Now.Sub(composite.Time(t.credential.ExternalSecret.Status.RefreshTime)) > refreshValid {
+	if t.in.Now.Sub(composite.Time(t.credential.ExternalSecret.Status.RefreshTime)) > maxRefreshAge {
 		return fmt.Sprintf("The automatic rotation waits until External Secrets refreshes ExternalSecret %q.", t.credential.ExternalSecret.Metadata.Name)
 	}
 	name := t.spec.InstanceRef.Name
@@ -105,7 +106,7 @@ func (t *tenant) automaticRotationWaits() string {
 	}{}
 	items := t.in.Required[requiredInstance]
 	if len(items) == 0 || composite.Decode(composite.Pick(items[0], "status"), &config) != nil ||
-		config.Status.Heartbeat == nil || t.in.Now.Sub(config.Status.Heartbeat.Last.Time) > heartbeatValid {
+		config.Status.Heartbeat == nil || t.in.Now.Sub(config.Status.Heartbeat.Last.Time) > maxHeartbeatAge {
 		return fmt.Sprintf("The automatic rotation waits until the status of ClusterProviderConfig %q has a new heartbeat.", name)
 	}
 	return ""

@@ -97,7 +97,7 @@ func (s *server) password() *commonv1alpha1.LocalSecretKeySelector {
 }
 
 // restartAnnotations returns the annotations of the Pod template. They change when the replicas
-// need the new credential, and it works.
+// have an outdated credential and the new credential works.
 func (s *server) restartAnnotations() map[string]any {
 	d := s.deployment
 	if d == nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// Requirements for the database. Those for a fixed name are called like the composed resource.
+// Requirements for the database. A requirement that checks a fixed name uses the composition
+// resource name as its key.
 const (
 	requiredCluster        = "database-cluster"
 	requiredTenant         = "database-tenant"

@@ -149,7 +149,8 @@ func (s *server) bootstrapCondition() composite.Condition {
 	case !s.applied[resourceBootstrap]:
 		return composite.Waiting(ct, "Bootstrap %q does not have the desired spec yet.", b.Metadata.Name)
 	}
-	c := composite.First(ct, fmt.Sprintf("Bootstrap %q", b.Metadata.Name), b.conditions(), oncallv1alpha1.TypeBootstrapped, xpv2.TypeReady, xpv2.TypeSynced)
+	c := composite.FirstNotTrue(ct, fmt.Sprintf("Bootstrap %q", b.Metadata.Name), b.conditions(),
+		oncallv1alpha1.TypeBootstrapped, xpv2.TypeReady, xpv2.TypeSynced)
 	switch {
 	case c.Reason == string(xpv2.ReasonCreating):
 		return composite.Waiting(ct, messageNoBootstrap)

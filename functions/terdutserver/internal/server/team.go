@@ -102,7 +102,7 @@ var temporary = []xpv2.ConditionReason{
 }
 
 // problem returns the first condition of managed resources and TerdutTeams that is not True for a
-// reason that can need a user. It returns nil if there is none.
+// reason that a user may have to resolve. It returns nil if there is none.
 func (c *composer) problem(conditionType string, resources ...string) *composite.Condition {
 	for _, resource := range resources {
 		o := c.observed[resource]

@@ -147,8 +147,8 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 	return e.createKey(ctx, mg, cl)
 }
 
-// createAccount creates the account, whose name must be free. It first stores that it does so, to
-// recognise the account after an interruption.
+// createAccount creates the account, whose name must be free. It first stores this intent in the
+// credential, to recognise the account after an interruption.
 func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
 	c, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
 	first := !c.CreatingAccount

@@ -21,7 +21,7 @@ import (
 //
 //	state      the account                                           action
 //	exclusive  was created by this object, and has only its keys     delete the account
-//	shared     existed before, has other keys, or cannot list keys   revoke the keys of this object
+//	shared     existed before, or has or may have other keys         revoke the keys of this object
 //	removed    does not exist, or has only keys of other users       none
 type accountState int
 
@@ -33,7 +33,8 @@ const (
 
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	team, err := e.blockingTeam(ctx, mg)
-	if e.inUse = team != ""; e.inUse {
+	e.inUse = team != ""
+	if e.inUse {
 		return e.Stop(mg, v1alpha1.ReasonInUse, fmt.Sprintf("Team %q uses this account: it must be deleted first", team)), nil
 	}
 	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, e.Fail(mg, err)
@@ -87,6 +88,8 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if err != nil || state == removed {
 		return err
 	}
+	// Store the intent first. After an interruption, a rejected key then means that the deletion
+	// succeeded.
 	c.CreatingAccount, c.DeletingAccount = false, true
 	if err := e.store.Save(ctx, c); err != nil {
 		return err
@@ -105,6 +108,7 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", c.ServiceAccountID), v1alpha1.ReasonUnreachable)
 }
 
+// readAccountState reads the keys of the account from the server and derives its state.
 func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, error) {
 	c := e.cred
 	if c.ServiceAccountID == 0 {

@@ -48,13 +48,13 @@ type plan struct {
 	want Item
 	// own is the item of the object, nil if there is none.
 	own *Item
-	// create an item, after the own one was deleted.
+	// create is true if a new item is needed. The object's existing item is deleted first.
 	create bool
 	// update the item.
 	update bool
 	// save the binding and the external name.
 	save bool
-	// forget the own item: delete it, and remove the binding and the external name.
+	// forget deletes the object's item, and removes the binding and the external name.
 	forget bool
 }
 

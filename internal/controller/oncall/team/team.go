@@ -3,7 +3,8 @@
 //
 // Each reconcile reads what the server has (gather) and compares it with the spec (decide). The
 // result is a list of steps. After an interruption, the next reconcile decides again. The
-// credential in the provider's namespace stores the id of the team, and before a create its name.
+// credential in the provider's namespace stores the name of the team before the create, and its id
+// afterwards.
 //
 //	the credential has      the server has           steps
 //	nothing                 no team with the name    create team and account

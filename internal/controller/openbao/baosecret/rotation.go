@@ -35,8 +35,8 @@ func rotationOf(m *openbao.Metadata, tag string) (rotation, bool) {
 	return r, ok
 }
 
-// fulfils reports whether a request needs no other rotation than this one. An empty field requests
-// nothing, so a BaoSecret that is created again without it keeps its values.
+// fulfils reports whether this rotation satisfies a request. An empty field requests nothing, so a
+// BaoSecret that is created again without it keeps its values.
 func (r rotation) fulfils(request *v1alpha1.Rotation) bool {
 	return (request.Trigger == "" || request.Trigger == r.Trigger) && (request.ScheduledTime == nil || request.ScheduledTime.Equal(r.ScheduledTime))
 }

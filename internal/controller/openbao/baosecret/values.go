@@ -124,7 +124,7 @@ func lostKeys(items []v1alpha1.DataItem, r kvSecret) []string {
 	return lost
 }
 
-// keyHash returns six characters.
+// keyHash returns a six-character hash of a key's name.
 func keyHash(key string) string {
 	sum := sha256.Sum256([]byte(key))
 	return base64.RawURLEncoding.EncodeToString(sum[:4])

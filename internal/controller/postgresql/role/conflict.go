@@ -57,8 +57,8 @@ func (c *Connector) missingSecretConflict(ctx context.Context, mg setup.Object, 
 	return nil, nil
 }
 
-// precedes reports whether a Secret that both objects name belongs to a: the one that has logged in
-// with it, else the older one.
+// precedes reports whether object a owns a Secret that both objects name. The object that has
+// logged in with the Secret owns it. Otherwise the older object does.
 func precedes(a, b client.Object) bool {
 	if used := *specOf(a).verifiedTime != nil; used != (*specOf(b).verifiedTime != nil) {
 		return used

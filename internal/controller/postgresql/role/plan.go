@@ -152,7 +152,8 @@ func ObserveAgain[T setup.Object](ctx context.Context, mg T, observe func(contex
 	return err
 }
 
-// StaysReady reports whether the object is Ready, and the server only has no resources for the next check.
+// StaysReady reports whether the object is Ready, and its check failed only because the server is
+// temporarily out of resources.
 func StaysReady(mg setup.Object, err error) bool {
 	return errors.Is(err, postgresql.ErrOutOfResources) && IsTrue(mg, xpv2.TypeReady) && mg.GetCondition(xpv2.TypeReady).ObservedGeneration == mg.GetGeneration()
 }

@@ -1,6 +1,6 @@
 // Package usage measures the size and the connections of the databases of PGDatabases.
 //
-// The measurements are apart from reconciles, because the server reads all files of a database to
+// The measurements run outside reconciles, because the server reads all files of a database to
 // determine its size. PGDatabases and metrics only read the last results.
 package usage
 
@@ -27,8 +27,8 @@ import (
 )
 
 const (
-	// sizeRounds is in how many rounds the size of a database is measured once. The other rounds only
-	// count connections.
+	// sizeRounds is the number of rounds from one size measurement of a database to the next. The
+	// other rounds only count connections.
 	sizeRounds = 5
 	// idleFactor limits the load of a server: after a measurement, the next one of this database
 	// waits for at least this many times its duration.
@@ -230,8 +230,9 @@ const (
 	minConnectionChange = 10
 )
 
-// Report returns the usage for a status, given the current one. It returns the current one if nothing
-// has changed clearly, because Crossplane reconciles a Tenant after each update of its PGDatabase.
+// Report returns the usage for a status, given the current one. It returns the current one if
+// nothing has changed significantly, because Crossplane reconciles a Tenant after each update of
+// its PGDatabase.
 func (u Usage) Report(current *v1alpha1.UsageObservation) *v1alpha1.UsageObservation {
 	was := v1alpha1.UsageObservation{ConnectionLimit: int32(u.ConnectionLimit)}
 	if current != nil {

@@ -43,9 +43,10 @@ const (
 	// restarted.
 	restartPoll = 5 * time.Second
 
-	// restartAnnotation and the UID of the contract are the name of an annotation of Pod templates.
-	// Its value is the version of the Secret that the workload was restarted for. The admission
-	// policy provider-terdut-writes allows the provider to change nothing else of a workload.
+	// restartAnnotation is the prefix of a Pod template annotation whose name ends in the
+	// contract's UID. Its value is the version of the Secret that the workload was restarted for.
+	// The admission policy provider-terdut-writes allows the provider to change nothing else of a
+	// workload.
 	restartAnnotation = "terdut.ryuvia.com/restart-"
 	// restartManager is the field manager of that annotation.
 	restartManager = "provider-terdut-restart"
@@ -53,7 +54,7 @@ const (
 	eventRestarted event.Reason = "RestartedWorkload"
 )
 
-// restartFacts are what only restarts depend on.
+// restartFacts are the facts that are needed only for restarts.
 type restartFacts struct {
 	// created is true if the data has not changed since the Secret was created.
 	created bool
