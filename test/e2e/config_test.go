@@ -142,7 +142,7 @@ func waitUntilApplied(t *testing.T, user client.Object) {
 		}
 		f := facts{}
 		f.baoSecret(t, user.(*openbaov1alpha1.BaoSecret).Spec.ForProvider.Path)
-		if f["record/metadata/current_version"] == "2" {
+		if f["kv/metadata/current_version"] == "2" {
 			return nil
 		}
 		return errors.New("the KV secret has the old version")

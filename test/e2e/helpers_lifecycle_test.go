@@ -183,12 +183,12 @@ func kvPassword(ctx context.Context, path string) (string, error) {
 		return "", fmt.Errorf("cannot read KV secret %q: %w", path, err)
 	}
 	if s == nil {
-		return "", fmt.Errorf("record %q does not exist", path)
+		return "", fmt.Errorf("KV secret %q does not exist", path)
 	}
 	data, _ := s.Data["data"].(map[string]any)
 	v, ok := data["password"].(string)
 	if !ok {
-		return "", fmt.Errorf("record %q has no password", path)
+		return "", fmt.Errorf("KV secret %q has no password", path)
 	}
 	return v, nil
 }

@@ -102,7 +102,7 @@ func (f facts) baoSecret(t *testing.T, path string) {
 			if err != nil {
 				t.Fatalf("cannot encode %s of KV secret %q", part, path)
 			}
-			f["record/"+part+"/"+k] = string(b)
+			f["kv/"+part+"/"+k] = string(b)
 		}
 	}
 }

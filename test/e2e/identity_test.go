@@ -91,8 +91,8 @@ func TestControlPlaneRestored(t *testing.T) {
 	consent(old)
 	bothReady(t, db, baoSecret)
 	after := snapshot(t, name, path)
-	same(t, "after the restore", before, after, "database/oid", "role/oid", "role/rolpassword", "record/data/data", "record/metadata/versions")
-	if after["registry/database.owner_uid"] != `"`+string(db.UID)+`"` || !strings.Contains(after["record/metadata/custom_metadata"], fmt.Sprint(plane)) {
+	same(t, "after the restore", before, after, "database/oid", "role/oid", "role/rolpassword", "kv/data/data", "kv/metadata/versions")
+	if after["registry/database.owner_uid"] != `"`+string(db.UID)+`"` || !strings.Contains(after["kv/metadata/custom_metadata"], fmt.Sprint(plane)) {
 		t.Error("the registry and the KV secret do not have the new owners")
 	}
 	notReadyFor(t, postgresqlv1alpha1.ReasonConflict, elsewhere, kvElsewhere)

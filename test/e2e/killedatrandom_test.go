@@ -56,13 +56,13 @@ func TestDeletionKilledAtRandom(t *testing.T) {
 	}
 	t.Logf("killed: %v", kills())
 
-	type left struct{ Databases, Roles, Entries, Records, Logins int }
+	type left struct{ Databases, Roles, Entries, KVSecrets, Logins int }
 	c, r := superuser(t, "postgres"), superuser(t, registry)
 	for i := range n {
 		u, names, entries, want := newTenant(ns, name(i), nil), roles[i], "true", left{}
 		if retained(i) {
 			// Whether the second login exists depends on the time of the deletion.
-			names, entries, want = names[:len(names)-1], "state <> 'retained'", left{Databases: 1, Roles: 4, Records: 4, Logins: 4}
+			names, entries, want = names[:len(names)-1], "state <> 'retained'", left{Databases: 1, Roles: 4, KVSecrets: 4, Logins: 4}
 		}
 		got := left{
 			Databases: count(t, c, "SELECT count(*) FROM pg_database WHERE datname = $1", names[0]),
@@ -71,7 +71,7 @@ func TestDeletionKilledAtRandom(t *testing.T) {
 		}
 		for _, path := range []string{"", "/reader", "/jobs", "/admin"} {
 			if kvMetadata(t, kvPath(u)+path) != nil {
-				got.Records++
+				got.KVSecrets++
 			}
 		}
 		for _, data := range credentials[i] {

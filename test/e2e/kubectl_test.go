@@ -42,7 +42,7 @@ func mustPlugin(t *testing.T, wantCode int, want string, args ...string) {
 }
 
 // retainedOf returns how many databases and KV secrets the deleted Tenants of a namespace left behind.
-func retainedOf(t *testing.T, ns string) (databases, records int) {
+func retainedOf(t *testing.T, ns string) (databases, kvSecrets int) {
 	t.Helper()
 	code, out := plugin(t, "retained", "-o", "json")
 	var found []struct{ Kind, Owner string }
@@ -55,10 +55,10 @@ func retainedOf(t *testing.T, ns string) (databases, records int) {
 		case l.Kind == "Database":
 			databases++
 		case l.Kind == "KVSecret":
-			records++
+			kvSecrets++
 		}
 	}
-	return databases, records
+	return databases, kvSecrets
 }
 
 // TestKubectlPlugin verifies that an administrator who only follows the output of the plugin gives
@@ -93,8 +93,8 @@ func TestKubectlPlugin(t *testing.T) {
 	for i := range *retainedTenants {
 		allGone(t, ns, name(i))
 	}
-	if databases, records := retainedOf(t, ns); databases != *retainedTenants || records != *retainedTenants {
-		t.Errorf("%d databases and %d KV secrets are retained, want %d", databases, records, *retainedTenants)
+	if databases, kvSecrets := retainedOf(t, ns); databases != *retainedTenants || kvSecrets != *retainedTenants {
+		t.Errorf("%d databases and %d KV secrets are retained, want %d", databases, kvSecrets, *retainedTenants)
 	}
 	for i := range *adoptedTenants {
 		create(t, newTenant(ns, name(i), spec))
@@ -113,7 +113,7 @@ func TestKubectlPlugin(t *testing.T) {
 		}
 	}
 	want := *retainedTenants - *adoptedTenants
-	if databases, records := retainedOf(t, ns); databases != want || records != want {
-		t.Errorf("%d databases and %d KV secrets are retained after the adoption, want %d", databases, records, want)
+	if databases, kvSecrets := retainedOf(t, ns); databases != want || kvSecrets != want {
+		t.Errorf("%d databases and %d KV secrets are retained after the adoption, want %d", databases, kvSecrets, want)
 	}
 }

@@ -187,8 +187,8 @@ func TestPause(t *testing.T) {
 		remove(t, o)
 	}
 	// Other objects are reconciled meanwhile, so the provider has seen the changes above.
-	busy, busyRecord := newDatabase(ns, "busy", name+"_busy"), newBaoSecret(ns, "busy", path+"/busy")
-	for _, o := range []conditioned{busy, busyRecord} {
+	busy, busySecret := newDatabase(ns, "busy", name+"_busy"), newBaoSecret(ns, "busy", path+"/busy")
+	for _, o := range []conditioned{busy, busySecret} {
 		create(t, o)
 		becomes(t, o, xpv2.TypeReady, corev1.ConditionTrue, "")
 	}

@@ -157,8 +157,8 @@ func freezeProvider(t *testing.T) func() {
 func retained(t *testing.T, db, password string, before, after facts) {
 	t.Helper()
 	for _, place := range []string{
-		"database/oid", "database/datdba", "database/datacl", "role/oid", "role/rolcanlogin", "role/rolpassword", "record/data/data",
-		"record/metadata/versions", "registry/database.oid", "registry/role.owner_uid", "registry/database.owner_uid",
+		"database/oid", "database/datdba", "database/datacl", "role/oid", "role/rolcanlogin", "role/rolpassword", "kv/data/data",
+		"kv/metadata/versions", "registry/database.oid", "registry/role.owner_uid", "registry/database.owner_uid",
 	} {
 		if before[place] == "" || before[place] != after[place] {
 			t.Errorf("policy Retain changed %s", place)
@@ -169,8 +169,8 @@ func retained(t *testing.T, db, password string, before, after facts) {
 			t.Errorf("%s is %s, want retained", place, after[place])
 		}
 	}
-	if after["record/metadata/current_version"] != "1" {
-		t.Errorf("the KV secret has version %s, want 1", after["record/metadata/current_version"])
+	if after["kv/metadata/current_version"] != "1" {
+		t.Errorf("the KV secret has version %s, want 1", after["kv/metadata/current_version"])
 	}
 	if !logsIn(t, db, db, password) {
 		t.Error("the retained password does not work")
@@ -186,7 +186,7 @@ func unfinished(t *testing.T, after facts) {
 			t.Errorf("a %s without a registry row is left", kind)
 		}
 	}
-	if v := after["record/metadata/current_version"]; v != "" && v != "0" && v != "1" {
+	if v := after["kv/metadata/current_version"]; v != "" && v != "0" && v != "1" {
 		t.Errorf("the KV secret has version %s", v)
 	}
 }

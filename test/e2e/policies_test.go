@@ -146,7 +146,7 @@ func TestManagementPolicies(t *testing.T) {
 	for _, r := range rows {
 		if r.creates() {
 			eventuallyOnServers(t, r.String()+" to be restored", r.name, r.path, func(f facts) bool {
-				return f["role/rolconnlimit"] == r.before["role/rolconnlimit"] && f["record/metadata/current_version"] == "2"
+				return f["role/rolconnlimit"] == r.before["role/rolconnlimit"] && f["kv/metadata/current_version"] == "2"
 			})
 		}
 	}
@@ -181,7 +181,7 @@ func TestManagementPolicies(t *testing.T) {
 			}
 		case r.creates():
 			// Retained resources are marked.
-			same(t, r.String(), r.before, after, "database/oid", "role/oid", "role/rolpassword", "record/data/data", "record/metadata/versions")
+			same(t, r.String(), r.before, after, "database/oid", "role/oid", "role/rolpassword", "kv/data/data", "kv/metadata/versions")
 		default:
 			if diff := r.before.changes(after); len(diff) > 0 {
 				t.Errorf("%s: the deletion changed %q", r, diff)

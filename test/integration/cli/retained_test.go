@@ -76,7 +76,7 @@ func TestRetained(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	records, err := openbao.New(openbao.Config{Address: bao.Address, Auth: openbao.Auth{Token: bao.RootToken}})
+	baoClient, err := openbao.New(openbao.Config{Address: bao.Address, Auth: openbao.Auth{Token: bao.RootToken}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,8 +95,8 @@ func TestRetained(t *testing.T) {
 		_, reserveErr := i.Reserve(ctx, c)
 		roleErr := i.EnsureRole(ctx, c, postgresql.RoleSpec{ConnectionLimit: -1, Password: "only-for-this-test"})
 		databaseErr := i.EnsureDatabase(ctx, c, postgresql.DatabaseSpec{ConnectionLimit: -1, Encoding: "UTF8"})
-		metadataErr := records.WriteMetadata(ctx, "kv", "tenants/shop/"+name, openbao.MetadataWrite{CustomMetadata: tags})
-		_, dataErr := records.WriteData(ctx, "kv", "tenants/shop/"+name, map[string]json.RawMessage{"password": openbao.Text("secret-value")}, 0)
+		metadataErr := baoClient.WriteMetadata(ctx, "kv", "tenants/shop/"+name, openbao.MetadataWrite{CustomMetadata: tags})
+		_, dataErr := baoClient.WriteData(ctx, "kv", "tenants/shop/"+name, map[string]json.RawMessage{"password": openbao.Text("secret-value")}, 0)
 		for _, err := range []error{reserveErr, roleErr, databaseErr, metadataErr, dataErr} {
 			if err != nil {
 				t.Fatal(err)
@@ -135,14 +135,14 @@ func TestRetained(t *testing.T) {
 	t.Setenv("BAO_TOKEN", bao.RootToken)
 
 	const (
-		other  = "Database shop_other shop/other\n"
-		login  = "Role shop_orders_reader shop/orders\n"
-		record = "KVSecret kv/tenants/shop/other shop/other\n"
-		key    = "Key terdut-retained-1a2b oncall/terdut\n"
+		other   = "Database shop_other shop/other\n"
+		login   = "Role shop_orders_reader shop/orders\n"
+		otherKV = "KVSecret kv/tenants/shop/other shop/other\n"
+		key     = "Key terdut-retained-1a2b oncall/terdut\n"
 
-		lostDatabase, lostRecord = "Database shop_lost shop/lost\n", "KVSecret kv/tenants/shop/lost shop/lost\n"
+		lostDatabase, lostKV = "Database shop_lost shop/lost\n", "KVSecret kv/tenants/shop/lost shop/lost\n"
 
-		all = lostDatabase + "Database shop_orders shop/orders\n" + other + login + lostRecord + "KVSecret kv/tenants/shop/orders shop/orders\n" + record + key
+		all = lostDatabase + "Database shop_orders shop/orders\n" + other + login + lostKV + "KVSecret kv/tenants/shop/orders shop/orders\n" + otherKV + key
 	)
 	list := func(what, want string) {
 		t.Helper()
@@ -170,13 +170,13 @@ func TestRetained(t *testing.T) {
 	if code, out, errs := run(t, kube, "shop/orders\n", "purge", "shop/orders"); code != 0 {
 		t.Fatalf("purge: exit code %d:\n%s%s", code, out, errs)
 	}
-	list("after a purge by owner", lostDatabase+other+lostRecord+record+key)
+	list("after a purge by owner", lostDatabase+other+lostKV+otherKV+key)
 	for _, name := range []string{"shop_other", "terdut-retained-1a2b"} {
 		if code, out, errs := run(t, kube, "", "purge", name, "--confirm="+name); code != 0 {
 			t.Fatalf("purge: exit code %d:\n%s%s", code, out, errs)
 		}
 	}
-	list("after purges by name", lostDatabase+lostRecord+record)
+	list("after purges by name", lostDatabase+lostKV+otherKV)
 	testCopy(t, kube)
 
 	c, err := pg.Connect(ctx, "postgres")

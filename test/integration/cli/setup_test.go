@@ -79,15 +79,15 @@ func TestSetup(t *testing.T) {
 	if p, err := i.Probe(ctx); err != nil || len(p.Missing) > 0 || p.Superuser {
 		t.Errorf("the provider's login to PostgreSQL: %+v, %v", p, err)
 	}
-	records, err := openbao.New(openbao.Config{Address: bao.Address,
+	baoClient, err := openbao.New(openbao.Config{Address: bao.Address,
 		Auth: openbao.Auth{AppRole: &openbao.AppRole{RoleID: "provider-terdut", SecretID: string(approle["secretId"])}}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := records.WriteMetadata(ctx, "kv", "tenants/shop/orders", openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "b"}}); err != nil {
+	if err := baoClient.WriteMetadata(ctx, "kv", "tenants/shop/orders", openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "b"}}); err != nil {
 		t.Errorf("the provider's login to OpenBao: %v", err)
 	}
-	if _, err := records.WriteData(ctx, "kv", "tenants/shop/orders", map[string]json.RawMessage{"a": openbao.Text("b")}, 0); err != nil {
+	if _, err := baoClient.WriteData(ctx, "kv", "tenants/shop/orders", map[string]json.RawMessage{"a": openbao.Text("b")}, 0); err != nil {
 		t.Errorf("the provider's login to OpenBao: %v", err)
 	}
 
