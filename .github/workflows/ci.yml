@@ -39,9 +39,6 @@ jobs:
         git remote add origin "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
         git -c http.extraheader="AUTHORIZATION: basic $(printf 'x-access-token:%s' "$TOKEN" | base64 -w0)" fetch -q --tags origin "$REF"
         git checkout -q FETCH_HEAD
-    - name: Install promtool
-      if: matrix.command == 'hack/test release' || matrix.command == 'hack/test disruptions'
-      run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends promtool
     - name: Run
       env:
         # The go command downloads the version in go.mod.

@@ -46,9 +46,6 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 		if paths[name] = b.prebuilt(ctx, t); paths[name] != "" {
 			continue
 		}
-		if t.module == "" {
-			return nil, nil, fmt.Errorf("cannot find %s; install it, or install micromamba", name)
-		}
 		hash, err := b.hash(ctx, t)
 		if err != nil {
 			return nil, nil, fmt.Errorf("cannot hash tool module %q: %w", t.module, err)
