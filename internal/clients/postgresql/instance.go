@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// idleTimeout is the time after which an unused connection is closed.
+	// idleTimeout is the time after which an unused connection is closed, when another one is released.
 	idleTimeout = 5 * time.Minute
 	// closeTimeout is the time to wait until a connection is closed.
 	closeTimeout = 5 * time.Second

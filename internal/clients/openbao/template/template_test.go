@@ -87,7 +87,7 @@ func TestRender(t *testing.T) {
 	}
 }
 
-func Testcompile(t *testing.T) {
+func TestCompile(t *testing.T) {
 	cases := map[string]string{
 		"Empty":        "",
 		"Unknown":      `{{ env "HOME" }}`,

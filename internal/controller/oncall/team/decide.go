@@ -133,8 +133,7 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 		add(renameTeam, !named)
 		add(storeTeam, c.TeamID != 0 && named && !credentialUpToDate(c, s, name, team))
 	}
-	if account != nil && account.TeamID != team.ID {
-		// The account has outlived a deleted team, and the new account needs its name.
+	if account != nil && mustReplaceAccount(c, s, f, team) {
 		add(deleteAccount, true)
 		account = nil
 	}
@@ -145,6 +144,13 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 	p.member, p.owner = groups(mg, c, team)
 	add(setGroups, p.member != nil || p.owner != nil)
 	return p, nil
+}
+
+// mustReplaceAccount reports whether the service account has outlived its team, or has a key whose id
+// the provider cannot find. Only deleting the account revokes such a key.
+func mustReplaceAccount(c *credential.Credential, s *connect.Server, f facts, t *terdut.Team) bool {
+	keyIsStored := c.Endpoint == s.Endpoint && c.ServiceAccountID == f.account.ID
+	return f.account.TeamID != t.ID || (f.keysHidden && !keyIsStored)
 }
 
 // credentialUpToDate reports whether the credential has the current team and config.

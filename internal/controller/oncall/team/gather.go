@@ -23,8 +23,10 @@ type facts struct {
 	holders map[int64]string
 	// account is the service account that the provider has created for the team, or nil.
 	account *terdut.ServiceAccount
-	// keys of the account. They are empty if the server cannot list keys.
+	// keys of the account.
 	keys []terdut.KeyInfo
+	// keysHidden is true if the server cannot list keys.
+	keysHidden bool
 	// keyWorks is true if the server accepts the stored key, and it belongs to the account.
 	keyWorks bool
 }
@@ -50,6 +52,7 @@ func (e *external) gatherAccount(ctx context.Context, mg *v1alpha1.Team) (err er
 	if f.keys, err = cl.ServiceAccountKeys(ctx, f.account.ID); err != nil && !terdut.IsUnsupported(err) {
 		return err
 	}
+	f.keysHidden = err != nil
 	// Only send the key to the endpoint that it was created for.
 	if c.Complete() && c.Endpoint == e.server.Endpoint && c.ServiceAccountID == f.account.ID {
 		if err = cl.WithToken(c.Token).Verify(ctx); err != nil && !terdut.IsUnauthorized(err) {
