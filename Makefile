@@ -22,7 +22,7 @@ test: ## Run the unit, integration and end-to-end tests
 	@./hack/test unit integration
 
 .PHONY: test-all
-test-all: ## Run all tests, which takes about an hour
+test-all: ## Run all tests that need no Pods, which takes about an hour
 	@./hack/test all
 
 .PHONY: test-cluster

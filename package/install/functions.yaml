@@ -27,9 +27,9 @@ spec:
               limits:
                 memory: 512Mi
             env:
+            # 90 % of the memory limit. Change both together.
             - name: GOMEMLIMIT
-              valueFrom:
-                resourceFieldRef: {resource: limits.memory, divisor: "1"}
+              value: 460MiB
 ---
 # Functions that Crossplane installs as dependencies have no runtimeConfigRef. This selects the
 # runtime config by image name instead.

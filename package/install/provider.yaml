@@ -52,9 +52,9 @@ spec:
               limits:
                 memory: 512Mi
             env:
+            # 90 % of the memory limit. Change both together.
             - name: GOMEMLIMIT
-              valueFrom:
-                resourceFieldRef: {resource: limits.memory, divisor: "1"}
+              value: 460MiB
             # The Pod holds the lease of the leader, so a restarted container is the leader
             # immediately.
             - name: POD_NAME
