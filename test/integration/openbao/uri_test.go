@@ -68,7 +68,8 @@ func TestURI(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := kvSecret(t, fmt.Sprintf("h13/uri/%d", n), func(s *v1alpha1.BaoSecret) {
 				s.Spec.ForProvider.Data = fill(items, map[string]string{
-					"host": pg.Host, "port": strconv.Itoa(pg.Port), "dbname": name + " db", "username": name + " user", "password": specialCharacters + name, "sslmode": "verify-full",
+					"host": pg.Host, "port": strconv.Itoa(pg.Port), "dbname": name + " db",
+					"username": name + " user", "password": specialCharacters + name, "sslmode": "verify-full",
 				})
 			})
 			p.apply(t, s)
