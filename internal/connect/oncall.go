@@ -46,7 +46,7 @@ type Server struct {
 	// Endpoint in its canonical form, and CABundle in PEM.
 	Endpoint string
 	CABundle string
-	// ID is the value of credential.Credential.Server.
+	// ID changes when the server is reset and bootstrapped again. It is empty if it is unknown.
 	ID string
 	// InstanceKeyOwner is the Bootstrap that owns the API key. Its Kind is empty if the key is from
 	// a Secret of the provider config.
@@ -94,8 +94,8 @@ func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Serve
 	return s, o.open(s, token)
 }
 
-// token returns the API key in the Secret of a provider config. If both are being deleted and the
-// Secret no longer exists, it returns the last key.
+// token returns the API key in the Secret of a provider config. If the config is being deleted and
+// the Secret no longer exists, it returns the key that it read last.
 func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *secretKey) (terdut.Secret, error) {
 	v, err := o.secrets.credential(ctx, key)
 	if e := (*MissingSecretError)(nil); errors.As(err, &e) && meta.WasDeleted(pc) {

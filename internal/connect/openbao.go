@@ -114,7 +114,7 @@ func (b *OpenBao) Connect(ctx context.Context, mg resource.ModernManaged) (*Open
 	if err != nil && meta.WasDeleted(mg) {
 		// In a namespace that is being deleted, the Secret can be deleted before the managed
 		// resource, which still needs the client.
-		if known, ok := b.pool.known(c.Object.GetUID()); ok {
+		if known, ok := b.pool.lastClient(c.Object.GetUID()); ok {
 			return c, known, nil
 		}
 	}

@@ -24,7 +24,7 @@ type pool[C any] struct {
 // one.
 type entry[C any] struct {
 	mu         sync.Mutex
-	ok         bool
+	hasClient  bool
 	generation int64
 	version    string
 	client     C
@@ -53,7 +53,7 @@ func (p *pool[C]) get(config metav1.Object, version func() (string, error), crea
 	e := p.entry(config.GetUID())
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.ok && config.GetGeneration() < e.generation {
+	if e.hasClient && config.GetGeneration() < e.generation {
 		return e.client, nil
 	}
 	var none C
@@ -61,26 +61,26 @@ func (p *pool[C]) get(config metav1.Object, version func() (string, error), crea
 	if err != nil {
 		return none, err
 	}
-	if e.ok && e.version == v {
+	if e.hasClient && e.version == v {
 		return e.client, nil
 	}
 	c, err := create()
 	if err != nil {
 		return none, err
 	}
-	if old := e.client; e.ok {
+	if old := e.client; e.hasClient {
 		time.AfterFunc(drainTime, func() { p.close(old) })
 	}
-	e.ok, e.generation, e.version, e.client = true, config.GetGeneration(), v, c
+	e.hasClient, e.generation, e.version, e.client = true, config.GetGeneration(), v, c
 	return c, nil
 }
 
-// known returns the last client of a config, whatever its version.
-func (p *pool[C]) known(uid types.UID) (C, bool) {
+// lastClient returns the last client of a config, whatever its version.
+func (p *pool[C]) lastClient(uid types.UID) (C, bool) {
 	e := p.entry(uid)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.client, e.ok
+	return e.client, e.hasClient
 }
 
 // forget closes the client of a config that no longer exists.
@@ -88,10 +88,10 @@ func (p *pool[C]) forget(uid types.UID) {
 	e := p.entry(uid)
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if !e.ok {
+	if !e.hasClient {
 		return
 	}
 	go p.close(e.client)
 	var none C
-	e.ok, e.client = false, none
+	e.hasClient, e.client = false, none
 }

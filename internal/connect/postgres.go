@@ -16,10 +16,11 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 )
 
-// copyTimeout limits the delay by an unreachable server.
+// copyTimeout limits how long CheckCopy waits for an unreachable server.
 const copyTimeout = 5 * time.Second
 
-// Postgres shares an Instance among the managed resources of each provider config.
+// Postgres shares one client, a postgresql.Instance, among the managed resources of each provider
+// config.
 type Postgres struct {
 	kube    client.Reader
 	secrets *Secrets
@@ -119,7 +120,7 @@ func (p *Postgres) Connect(ctx context.Context, mg resource.ModernManaged) (*Pos
 	if err != nil && meta.WasDeleted(mg) {
 		// In a namespace that is being deleted, the Secret can be deleted before the managed
 		// resource, which still needs the client.
-		if known, ok := p.pool.known(c.Object.GetUID()); ok {
+		if known, ok := p.pool.lastClient(c.Object.GetUID()); ok {
 			return c, known, nil
 		}
 	}

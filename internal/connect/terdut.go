@@ -13,8 +13,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 )
 
-// idleClient is how long an unused client is kept.
-const idleClient = time.Hour
+// idleTimeout is how long an unused client is kept.
+const idleTimeout = time.Hour
 
 // Terdut shares connections to an on-call server among all its API keys.
 type Terdut struct {
@@ -29,8 +29,8 @@ type Terdut struct {
 type terdutServer struct{ endpoint, ca string }
 
 type terdutClient struct {
-	client *terdut.Client
-	used   time.Time
+	client   *terdut.Client
+	lastUsed time.Time
 }
 
 // NewTerdut returns a Terdut.
@@ -55,7 +55,7 @@ func (t *Terdut) Client(endpoint, caBundle string, token terdut.Secret) (*terdut
 	defer t.mu.Unlock()
 	now, key := time.Now(), terdutServer{endpoint: endpoint, ca: caBundle}
 	for k, c := range t.clients {
-		if k != key && now.Sub(c.used) > idleClient {
+		if k != key && now.Sub(c.lastUsed) > idleTimeout {
 			c.client.Close()
 			delete(t.clients, k)
 		}
@@ -73,7 +73,7 @@ func (t *Terdut) Client(endpoint, caBundle string, token terdut.Secret) (*terdut
 		c = &terdutClient{client: cl}
 		t.clients[key] = c
 	}
-	c.used = now
+	c.lastUsed = now
 	return c.client.WithToken(token), nil
 }
 

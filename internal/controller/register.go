@@ -37,10 +37,10 @@ import (
 
 // Setup starts each controller when the API server serves all kinds that it reads.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
-	indexed := map[schema.GroupVersionKind]func() error{}
+	indexOnce := map[schema.GroupVersionKind]func() error{}
 	for _, c := range controllers() {
 		for _, k := range c.kinds {
-			indexed[k] = sync.OnceValue(func() error { return addIndexes(mgr, k) })
+			indexOnce[k] = sync.OnceValue(func() error { return addIndexes(mgr, k) })
 		}
 	}
 	start := func(context.Context) error {
@@ -50,7 +50,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 					return err
 				}
 				for _, k := range c.kinds {
-					if err := indexed[k](); err != nil {
+					if err := indexOnce[k](); err != nil {
 						return err
 					}
 				}
@@ -99,7 +99,8 @@ func controllers() []registration {
 	children := []schema.GroupVersionKind{
 		oncallv1alpha1.EscalationPolicyGroupVersionKind, oncallv1alpha1.DeadmanSwitchGroupVersionKind, oncallv1alpha1.IntegrationGroupVersionKind,
 	}
-	postgres, bao, calls := configs(postgresqlv1alpha1.SchemeGroupVersion), configs(openbaov1alpha1.SchemeGroupVersion), configs(oncallv1alpha1.SchemeGroupVersion)
+	postgres, bao := configs(postgresqlv1alpha1.SchemeGroupVersion), configs(openbaov1alpha1.SchemeGroupVersion)
+	onCall := configs(oncallv1alpha1.SchemeGroupVersion)
 	with := func(configs []schema.GroupVersionKind, kinds ...schema.GroupVersionKind) []schema.GroupVersionKind {
 		return slices.Concat(kinds, configs)
 	}
@@ -107,7 +108,7 @@ func controllers() []registration {
 		// The controllers of provider configs count the managed resources that use them.
 		{"openbao provider configs", with(bao, baoSecret, policy, kubernetesAuthRole, appRole), openbao.SetupConfigs},
 		{"postgresql provider configs", with(postgres, pgDatabase, pgLogin), postgresql.SetupConfigs},
-		{"oncall provider configs", with(calls, teams, bootstraps), oncall.SetupConfigs},
+		{"oncall provider configs", with(onCall, teams, bootstraps), oncall.SetupConfigs},
 
 		{"BaoSecret", with(bao, baoSecret, pgDatabase, pgLogin), baosecret.Setup},
 		{"Policy", with(bao, policy, baoSecret), access.SetupPolicies},
@@ -116,11 +117,11 @@ func controllers() []registration {
 		{"PGDatabase", with(slices.Concat(postgres, bao), pgDatabase, pgLogin, baoSecret), pgdatabase.Setup},
 		{"PGLogin", with(slices.Concat(postgres, bao), pgLogin, pgDatabase, baoSecret), pglogin.Setup},
 
-		{"Bootstrap", with(calls, bootstraps, teams), bootstrap.Setup},
-		{"Team", with(calls, append(children, teams, bootstraps)...), team.Setup},
-		{"EscalationPolicy", with(calls, oncallv1alpha1.EscalationPolicyGroupVersionKind, teams, bootstraps), escalationpolicy.Setup},
-		{"DeadmanSwitch", with(calls, oncallv1alpha1.DeadmanSwitchGroupVersionKind, teams, bootstraps), deadmanswitch.Setup},
-		{"Integration", with(calls, oncallv1alpha1.IntegrationGroupVersionKind, teams, bootstraps), integration.Setup},
+		{"Bootstrap", with(onCall, bootstraps, teams), bootstrap.Setup},
+		{"Team", with(onCall, append(children, teams, bootstraps)...), team.Setup},
+		{"EscalationPolicy", with(onCall, oncallv1alpha1.EscalationPolicyGroupVersionKind, teams, bootstraps), escalationpolicy.Setup},
+		{"DeadmanSwitch", with(onCall, oncallv1alpha1.DeadmanSwitchGroupVersionKind, teams, bootstraps), deadmanswitch.Setup},
+		{"Integration", with(onCall, oncallv1alpha1.IntegrationGroupVersionKind, teams, bootstraps), integration.Setup},
 
 		{"SecretCheck", []schema.GroupVersionKind{secretsv1alpha1.SecretCheckGroupVersionKind, secretsv1alpha1.SecretAccessGrantGroupVersionKind}, secretcheck.Setup},
 	}

@@ -5,6 +5,9 @@ import (
 	"fmt"
 )
 
+// The credential of a deleted Bootstrap may be the only one for its server. So the provider can
+// retain it: it stores it without an owner UID, and a recreated Bootstrap inherits it.
+
 // retained returns a copy of a credential in the form in which it is retained.
 func (c *Credential) retained() *Credential {
 	r := *c
@@ -30,7 +33,7 @@ func (s *Store) Retain(ctx context.Context, c *Credential) error {
 }
 
 // Predecessor returns the credential of a deleted object with the same kind, name, namespace UID
-// and endpoint, or nil. It is not retained yet if the object was removed without a call of Delete.
+// and endpoint, or nil. It also finds a credential that has not been retained yet.
 func (s *Store) Predecessor(ctx context.Context, c *Credential) (*Credential, error) {
 	name := c.retained().SecretName()
 	if old, err := s.read(ctx, name); old != nil || err != nil {

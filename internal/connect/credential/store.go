@@ -17,7 +17,7 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
-// saveTimeout and saveInterval are those of SaveKey.
+// How long and how often SaveKey retries.
 const (
 	saveTimeout  = 30 * time.Second
 	saveInterval = 500 * time.Millisecond
@@ -107,7 +107,7 @@ func (s *Store) Save(ctx context.Context, c *Credential) error {
 // retries for 30 seconds, even if the context ends.
 func (s *Store) SaveKey(ctx context.Context, c *Credential) error {
 	var last error
-	// This error only says that the time is over.
+	// The error of the last attempt is more useful than the timeout error.
 	_ = wait.PollUntilContextTimeout(context.WithoutCancel(ctx), saveInterval, saveTimeout, true, func(ctx context.Context) (bool, error) {
 		last = s.Save(ctx, c)
 		return last == nil || permanent(last), nil

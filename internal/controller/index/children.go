@@ -11,7 +11,7 @@ import (
 // Those with a teamSelector are found under AnyTeam.
 const ChildByTeam = "spec.forProvider.team"
 
-// AnyTeam is not a valid name of an object.
+// AnyTeam is the index key of objects with a teamSelector. No Team can have this name.
 const AnyTeam = "*"
 
 // TeamNameOf is the index function for ChildByTeam.

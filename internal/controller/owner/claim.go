@@ -44,12 +44,12 @@ func Behind(ctx context.Context, live client.Reader, o client.Object, composite 
 	if composite.GetNamespace() != "" {
 		return itself, nil
 	}
-	ref, behind, err := unstructured.NestedStringMap(composite.Object, "spec", "claimRef")
+	ref, hasClaimRef, err := unstructured.NestedStringMap(composite.Object, "spec", "claimRef")
 	gvk := schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"])
 	switch {
 	case err != nil:
 		return Identity{}, fmt.Errorf("cannot read spec.claimRef of %s %q: %w", composite.GetKind(), composite.GetName(), err)
-	case !behind:
+	case !hasClaimRef:
 		return itself, nil
 	case ref["namespace"] != o.GetNamespace():
 		return Identity{}, fmt.Errorf("%s %q has a claim in another namespace than this object", composite.GetKind(), composite.GetName())
@@ -72,12 +72,12 @@ func Behind(ctx context.Context, live client.Reader, o client.Object, composite 
 // deleted. Crossplane then creates the object again, also with another composite: a claim that is
 // replaced with a manifest without spec.resourceRef gets a new composite.
 //
-// It is the right claim if it refers to the composite or is at least as old as the object. Users
+// A claim counts only if it refers to the composite or is at least as old as the object. Users
 // can write the label with the name of the claim. A wrong label can only prevent the deletion of
 // the external resource.
 func hasClaim(ctx context.Context, live client.Reader, o client.Object, ref *metav1.OwnerReference) (bool, error) {
 	name, kind := o.GetLabels()[labelClaim], strings.TrimPrefix(ref.Kind, kindPrefix)
-	if name == "" || kind == ref.Kind || !composes(ref) {
+	if name == "" || kind == ref.Kind || !canBeComposite(ref) {
 		return false, nil
 	}
 	claim, err := getClaim(ctx, live, types.NamespacedName{Namespace: o.GetNamespace(), Name: name}, schema.FromAPIVersionAndKind(ref.APIVersion, kind))

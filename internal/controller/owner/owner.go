@@ -40,19 +40,19 @@ func (i Identity) String() string { return fmt.Sprintf("%s/%s (%s)", i.Namespace
 // A Resolver finds owners and caches them. It does not cache the owners of cluster-scoped
 // composites, because such a composite can get another claim.
 type Resolver struct {
-	live client.Reader
-	seen *lru.Cache
+	live  client.Reader
+	cache *lru.Cache
 }
 
 // cacheSize limits the cache of a Resolver, which also has entries of deleted objects.
 const cacheSize = 20_000
 
-// key is the object and the controller that was verified for it.
-type key struct{ object, controller types.UID }
+// cacheKey is the object and the controller that was verified for it.
+type cacheKey struct{ object, controller types.UID }
 
 // NewResolver returns a Resolver. The reader must not use a cache.
 func NewResolver(live client.Reader) *Resolver {
-	return &Resolver{live: live, seen: lru.New(cacheSize)}
+	return &Resolver{live: live, cache: lru.New(cacheSize)}
 }
 
 // Of returns the owner of an object of a kind.
@@ -67,8 +67,8 @@ func (r *Resolver) Of(ctx context.Context, o client.Object, gvk schema.GroupVers
 		return Identity{UID: o.GetUID(), Namespace: o.GetNamespace(), Name: o.GetName()}, nil
 	}
 
-	k := key{object: o.GetUID(), controller: ref.UID}
-	cached, _ := r.seen.Get(k)
+	k := cacheKey{object: o.GetUID(), controller: ref.UID}
+	cached, _ := r.cache.Get(k)
 	if id, ok := cached.(Identity); ok {
 		return id, nil
 	}
@@ -81,7 +81,7 @@ func (r *Resolver) Of(ctx context.Context, o client.Object, gvk schema.GroupVers
 	if err != nil || c.GetNamespace() == "" {
 		return id, err
 	}
-	r.seen.Add(k, id)
+	r.cache.Add(k, id)
 	return id, nil
 }
 
@@ -92,11 +92,11 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 	if ref == nil {
 		return nil, nil
 	}
-	found, err := exists(ctx, live, o.GetNamespace(), ref)
+	found, err := compositeMetadata(ctx, live, o.GetNamespace(), ref)
 	switch {
 	case err != nil:
 		return nil, err
-	case !composes(ref):
+	case !canBeComposite(ref):
 		return nil, fmt.Errorf("the controlling %s %q is not a composite: remove the owner reference", ref.Kind, ref.Name)
 	case found == nil:
 		return nil, fmt.Errorf("the controlling %s %q does not exist any more, so this object will be garbage collected", ref.Kind, ref.Name)
@@ -105,7 +105,7 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 	if err := get(ctx, live, o.GetNamespace(), ref, c); err != nil {
 		return nil, err
 	}
-	if c.GetUID() != ref.UID || !lists(c, o, gvk) {
+	if c.GetUID() != ref.UID || !listsResource(c, o, gvk) {
 		return nil, fmt.Errorf("the controlling %s %q does not compose this object: remove the owner reference", ref.Kind, ref.Name)
 	}
 	return c, nil
@@ -113,14 +113,14 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 
 // Alive reports whether Crossplane will create the object again after its deletion, because its
 // composite or claim exists and is not being deleted. The external resource must not be deleted
-// then. In a namespace that is being deleted nothing is created again, and neither is an object that
-// the composite has marked as removed.
+// then. In a namespace that is being deleted nothing is created again, and neither is an object
+// that the composite has marked as removed.
 func (r *Resolver) Alive(ctx context.Context, o client.Object) (bool, error) {
 	ref := metav1.GetControllerOf(o)
 	if ref == nil || o.GetAnnotations()[commonv1alpha1.AnnotationRemoved] != "" {
 		return false, nil
 	}
-	c, err := exists(ctx, r.live, o.GetNamespace(), ref)
+	c, err := compositeMetadata(ctx, r.live, o.GetNamespace(), ref)
 	if err != nil {
 		return false, err
 	}
@@ -139,19 +139,19 @@ func NamespaceTerminating(ctx context.Context, live client.Reader, name string) 
 	return err == nil && ns.GetDeletionTimestamp() != nil, err
 }
 
-// composes reports whether an owner reference can refer to a composite. Built-in kinds, such as
-// Secret, are not composites. Their groups have no dot or end with k8s.io; the group of a custom
+// canBeComposite reports whether an owner reference can refer to a composite. Built-in kinds, such
+// as Secret, are not composites. Their groups have no dot or end with k8s.io; the group of a custom
 // resource has a dot.
-func composes(ref *metav1.OwnerReference) bool {
+func canBeComposite(ref *metav1.OwnerReference) bool {
 	gv, err := schema.ParseGroupVersion(ref.APIVersion)
 	return err == nil && strings.Contains(gv.Group, ".") && gv.Group != "k8s.io" && !strings.HasSuffix(gv.Group, ".k8s.io")
 }
 
-// exists returns the metadata of the composite of an owner reference, or nil if it does not exist.
-// Users can write owner references to any object, so the content of the object is not read before
-// its uid has been compared.
-func exists(ctx context.Context, live client.Reader, namespace string, ref *metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
-	if !composes(ref) {
+// compositeMetadata returns the metadata of the composite of an owner reference, or nil if it does
+// not exist. Users can write owner references to any object, so the content of the object is not
+// read before its uid has been compared.
+func compositeMetadata(ctx context.Context, live client.Reader, namespace string, ref *metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
+	if !canBeComposite(ref) {
 		return nil, nil
 	}
 	c := &metav1.PartialObjectMetadata{}
@@ -177,10 +177,10 @@ func get(ctx context.Context, live client.Reader, namespace string, ref *metav1.
 	return nil
 }
 
-// lists reports whether the composite lists the object among its composed resources: in
+// listsResource reports whether the composite lists the object among its composed resources: in
 // spec.crossplane.resourceRefs, or in spec.resourceRefs for a composite with a claim. References of
 // a cluster-scoped composite include the namespace.
-func lists(composite *unstructured.Unstructured, o client.Object, gvk schema.GroupVersionKind) bool {
+func listsResource(composite *unstructured.Unstructured, o client.Object, gvk schema.GroupVersionKind) bool {
 	for _, path := range [][]string{{"spec", "crossplane", "resourceRefs"}, {"spec", "resourceRefs"}} {
 		refs, _, _ := unstructured.NestedSlice(composite.Object, path...)
 		for _, ref := range refs {

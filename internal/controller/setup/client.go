@@ -19,9 +19,10 @@ import (
 
 // NewClient wraps a client for the managed reconciler of crossplane-runtime.
 //
-//   - The reconciler updates an object between Observe and the update of its status, and the API server answers with the stored
-//     status. This client keeps the status that the reconciler has computed.
-//   - The reconciler updates the status at the end of every reconcile. This client sends the update only if the status has changed.
+//   - The reconciler updates an object between Observe and the update of its status, and the API
+//     server answers with the stored status. This client keeps the computed status.
+//   - The reconciler updates the status at the end of every reconcile. This client sends the
+//     update only if the status has changed.
 func NewClient(c client.Client) client.Client { return &statusClient{Client: c} }
 
 type statusClient struct{ client.Client }
@@ -73,8 +74,8 @@ func (w *statusWriter) Update(ctx context.Context, o client.Object, opts ...clie
 
 var errDeleted = errors.New("the object was deleted, or deleted and created again")
 
-// onlyReportsCreation reports whether the status says only that the external resource was created. The
-// reconciler requeues the object after a create, and the next reconcile reports more.
+// onlyReportsCreation reports whether the status says only that the external resource was created.
+// The reconciler requeues the object after a create, and the next reconcile reports more.
 func onlyReportsCreation(ctx context.Context, o client.Object) bool {
 	mg, ok := o.(Object)
 	return ok && progressOf(ctx).created && mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionTrue

@@ -20,7 +20,8 @@ type Object interface {
 	resource.ReconciliationObserver
 }
 
-// connector adds to the connector of a kind what all kinds have in common.
+// connector wraps the connector of a kind. It and its external client report errors in the Ready
+// condition, and record creates and deletes in the progress of the reconcile.
 type connector[T Object] struct {
 	managed.TypedExternalConnector[T]
 
@@ -61,7 +62,8 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 
 func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
 	c, err := e.TypedExternalClient.Create(ctx, mg)
-	// After a later create the status must be written, because it may still say Ready.
+	// Only the first create skips the status update. After a recreate, the stored status may still
+	// say Ready.
 	progressOf(ctx).created = err == nil && meta.GetExternalCreateSucceeded(mg).IsZero()
 	return c, err
 }
@@ -75,8 +77,8 @@ func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate,
 	return u, err
 }
 
-// Delete also checks whether the external resource still exists. It observes a copy, because the
-// conditions must not change.
+// Delete also checks whether the external resource is gone, so that the finalizer is removed
+// without a backoff. It observes a copy, because the conditions must not change.
 func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
 	d, err := e.TypedExternalClient.Delete(ctx, mg)
 	if err != nil {

@@ -31,8 +31,8 @@ func init() { metrics.Registry.MustRegister(orphaned) }
 // An orphaner removes the finalizer of an object whose external resource can never be deleted.
 //
 // When a namespace is deleted, the Secret of a provider config may be deleted before the objects
-// that need it. It cannot be created again in that namespace, so without an orphaner the deletion of
-// the namespace would never end.
+// that need it. It cannot be created again in that namespace, so without an orphaner the deletion
+// of the namespace would never end.
 type orphaner struct {
 	live     client.Reader
 	kind     string
@@ -53,7 +53,8 @@ func (r *orphaner) orphan(ctx context.Context, mg Object, err error) bool {
 	return true
 }
 
-// ReportOrphaned records in the log, in a metric and in an event that an external resource is not deleted.
+// ReportOrphaned records in the log, in a metric and in an event that an external resource is not
+// deleted.
 func ReportOrphaned(mg Object, kind string, r event.Recorder, l logging.Logger, cause error) {
 	const message = "finalizer removed without deleting the external resource: its provider config or the Secret of that config no longer exists"
 	l.Info(message, "namespace", mg.GetNamespace(), "name", mg.GetName(), "external-name", meta.GetExternalName(mg), "cause", cause.Error())
@@ -62,16 +63,15 @@ func ReportOrphaned(mg Object, kind string, r event.Recorder, l logging.Logger, 
 }
 
 const (
-	// gracePeriod is how long a server may be unreachable before objects are orphaned without it.
+	// gracePeriod is how long a server may be unreachable before its resources are orphaned.
 	gracePeriod = 15 * time.Second
-	// outageMemory is how long an outage is remembered after the last failure.
-	outageMemory = 5 * time.Minute
+	// outageTTL is how long an outage is remembered after the last failure.
+	outageTTL = 5 * time.Minute
 )
 
-// OutageTracker measures for how long servers have been unreachable for objects that are being deleted.
-// If the server of an object is deleted too, the object can be removed without a request to the
-// server, but not after the first failure. All kinds share one OutageTracker, so that objects that are
-// deleted one after the other do not each wait for the whole time.
+// An OutageTracker measures how long servers have been unreachable during deletions. The server may
+// have been deleted too, so controllers orphan the external resource after a grace period. All
+// kinds share one OutageTracker, so the grace period applies once per server, not per object.
 type OutageTracker struct {
 	// GracePeriod replaces the default of 15 seconds in tests.
 	GracePeriod time.Duration
@@ -83,12 +83,12 @@ type OutageTracker struct {
 // outage has the times of the first and of the last failure.
 type outage struct{ first, last time.Time }
 
-// GracePeriodExpired records a failure and reports whether the server has been unreachable for long enough.
+// GracePeriodExpired records a failure and reports whether the outage exceeds the grace period.
 func (p *OutageTracker) GracePeriodExpired(server string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	maps.DeleteFunc(p.outages, func(_ string, o outage) bool { return now.Sub(o.last) > outageMemory })
+	maps.DeleteFunc(p.outages, func(_ string, o outage) bool { return now.Sub(o.last) > outageTTL })
 	o, ok := p.outages[server]
 	if !ok {
 		o.first = now

@@ -102,7 +102,7 @@ func TestOutageTracker(t *testing.T) {
 	if p.GracePeriodExpired("one") {
 		t.Error("the limit was not reset by an answer")
 	}
-	ago("one", time.Hour, outageMemory+time.Second)
+	ago("one", time.Hour, outageTTL+time.Second)
 	if p.GracePeriodExpired("one") {
 		t.Error("an outage that ended long ago counts")
 	}

@@ -17,8 +17,8 @@ import (
 // reconcile removes the finalizer.
 const requeueAfterDelete = 100 * time.Millisecond
 
-// progress is what one reconcile has done so far. The context carries it from the external client
-// to the code that runs later.
+// progress records whether this reconcile has created or deleted the external resource. The context
+// carries it from the external client to the status writer and to withProgress.
 type progress struct{ created, deleted bool }
 
 type progressKey struct{}

@@ -127,7 +127,7 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	was := pc.DeepCopyObject().(client.Object)
+	original := pc.DeepCopyObject().(client.Object)
 	pc.SetUsers(int64(len(users)))
 
 	if meta.WasDeleted(pc) {
@@ -138,10 +138,10 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 		if !inUse {
 			return reconcile.Result{}, r.finalize(ctx, pc)
 		}
-		c := providerconfig.Terminating().WithMessage(r.describe(users))
+		c := providerconfig.Terminating().WithMessage(r.inUseMessage(users))
 		conditions.ObservedGenerationPropagationManager{}.For(pc).MarkConditions(c)
 		// Poll, because no watch reports that the namespace is deleted too.
-		return reconcile.Result{RequeueAfter: probeRetryInterval}, r.updateStatus(ctx, was, pc)
+		return reconcile.Result{RequeueAfter: probeRetryInterval}, r.updateStatus(ctx, original, pc)
 	}
 
 	if controllerutil.AddFinalizer(pc, configFinalizer) {
@@ -149,30 +149,30 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 			return reconcile.Result{}, errors.Wrap(err, "cannot add finalizer")
 		}
 	}
-	after, err := r.probe(ctx, pc)
+	nextProbe, err := r.probe(ctx, pc)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if err := r.updateStatus(ctx, was, pc); err != nil {
+	if err := r.updateStatus(ctx, original, pc); err != nil {
 		// Probe again, because the result is lost.
 		r.forget(pc)
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{RequeueAfter: after}, nil
+	return reconcile.Result{RequeueAfter: nextProbe}, nil
 }
 
 // updateStatus writes the status if it has changed. Between probes the status comes from the
 // cache. So it is written with optimistic locking: otherwise a stale cache would revert the result
 // of the last probe.
-func (r *configReconciler) updateStatus(ctx context.Context, was client.Object, pc resource.ProviderConfig) error {
-	before, _ := statusOf(was)
+func (r *configReconciler) updateStatus(ctx context.Context, original client.Object, pc resource.ProviderConfig) error {
+	before, _ := statusOf(original)
 	after, _ := statusOf(pc)
 	if equality.Semantic.DeepEqual(before.Interface(), after.Interface()) {
 		return nil
 	}
 	// Adding the finalizer changed the resource version.
-	was.SetResourceVersion(pc.GetResourceVersion())
-	patch := client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{})
+	original.SetResourceVersion(pc.GetResourceVersion())
+	patch := client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{})
 	return errors.Wrap(r.kube.Status().Patch(ctx, pc, patch), "cannot update status")
 }
 
@@ -193,12 +193,12 @@ func (r *configReconciler) probe(ctx context.Context, pc resource.ProviderConfig
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	now := probe{version: v, healthy: r.group.Probe(ctx, pc), at: time.Now()}
+	result := probe{version: v, healthy: r.group.Probe(ctx, pc), at: time.Now()}
 
 	r.mu.Lock()
-	r.probed[pc.GetUID()] = now
+	r.probed[pc.GetUID()] = result
 	r.mu.Unlock()
-	return r.interval(now.healthy), nil
+	return r.interval(result.healthy), nil
 }
 
 func (r *configReconciler) interval(healthy bool) time.Duration {
@@ -268,8 +268,8 @@ func (r *configReconciler) users(ctx context.Context, pc resource.ProviderConfig
 // maxNamedUsers is how many users of a config a condition names.
 const maxNamedUsers = 3
 
-// describe returns a message with the number of users and the names of the first ones.
-func (r *configReconciler) describe(users []resource.Managed) string {
+// inUseMessage returns a message with the number of users and the names of the first ones.
+func (r *configReconciler) inUseMessage(users []resource.Managed) string {
 	names := make([]string, len(users))
 	for i, u := range users {
 		// Items of a list have no kind.
@@ -288,11 +288,11 @@ func (r *configReconciler) describe(users []resource.Managed) string {
 // deleted, users in other namespaces count only while they are being deleted themselves. Otherwise
 // they would block the deletion of the namespace for ever.
 func (r *configReconciler) inUse(ctx context.Context, pc resource.ProviderConfig, users []resource.Managed) (bool, error) {
-	deleting := func(u resource.Managed) bool { return u.GetNamespace() == pc.GetNamespace() || meta.WasDeleted(u) }
+	alwaysBlocks := func(u resource.Managed) bool { return u.GetNamespace() == pc.GetNamespace() || meta.WasDeleted(u) }
 	switch {
 	case len(users) == 0:
 		return false, nil
-	case pc.GetNamespace() == "" || slices.ContainsFunc(users, deleting):
+	case pc.GetNamespace() == "" || slices.ContainsFunc(users, alwaysBlocks):
 		return true, nil
 	}
 	terminating, err := owner.NamespaceTerminating(ctx, r.live, pc.GetNamespace())

@@ -441,10 +441,10 @@ func TestConfigInUse(t *testing.T) {
 	c := newConfigs(t, connect.KindClusterProviderConfig)
 	users := []resource.Managed{using("shop", "b", "", ""), using("shop", "a", "", ""), using("bank", "a", "", "")}
 	const three = "managed resources refer to this config: delete them first: BaoSecret bank/a, BaoSecret shop/a, BaoSecret shop/b"
-	if got, want := c.describe(users), "3 "+three; got != want {
+	if got, want := c.inUseMessage(users), "3 "+three; got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
-	if got, want := c.describe(append(users, using("shop", "c", "", ""), using("shop", "d", "", ""))), "5 "+three+" and 2 more"; got != want {
+	if got, want := c.inUseMessage(append(users, using("shop", "c", "", ""), using("shop", "d", "", ""))), "5 "+three+" and 2 more"; got != want {
 		t.Errorf("want %q, got %q", want, got)
 	}
 }

@@ -15,8 +15,8 @@ const busyNamespaces = 4
 // ForControllerRuntime returns the options of a controller. MaxConcurrentReconciles applies to each
 // namespace, and the controller has more workers than that.
 //
-// Tenants choose the servers of their objects. A server that never answers keeps a worker busy until
-// the request times out. Without the limit, one tenant could keep all workers busy.
+// Tenants choose the servers of their objects. A server that never answers keeps a worker busy
+// until the request times out. Without the limit, one tenant could keep all workers busy.
 func (o Options) ForControllerRuntime() controller.Options {
 	c := o.Options.ForControllerRuntime()
 	limit := max(c.MaxConcurrentReconciles, 1)
@@ -27,8 +27,8 @@ func (o Options) ForControllerRuntime() controller.Options {
 	return c
 }
 
-// A fairQueue is a work queue in which namespaces are served round-robin. It has a maximum number of workers for
-// each namespace.
+// A fairQueue is a work queue that serves namespaces round-robin, and limits the number of workers
+// for each namespace.
 type fairQueue struct {
 	workqueue.TypedRateLimitingInterface[reconcile.Request]
 

@@ -2,9 +2,9 @@
 // all kinds have in common: options, logging, events, metrics, rate limits, conditions and the
 // handling of provider configs.
 //
-// Each write of a composed resource makes Crossplane reconcile its composite resource. So this package
-// saves writes of crossplane-runtime's reconciler: a creation takes three writes instead of five, and
-// a poll takes none instead of one. See NewClient, progress and TestCreateWrites.
+// Each write of a composed resource makes Crossplane reconcile its composite resource. So this
+// package saves writes of crossplane-runtime's reconciler: a creation takes three writes instead of
+// five, and a poll takes none instead of one. See NewClient, progress and TestCreateWrites.
 package setup
 
 import (
@@ -80,6 +80,33 @@ type Kind[T Object] struct {
 	Reconciler []managed.ReconcilerOption
 }
 
+// Managed starts the controller of a kind. The watches enqueue objects of the kind when other
+// objects change.
+func Managed[T Object](mgr ctrl.Manager, o Options, k Kind[T], watches ...func(*builder.Builder)) error {
+	if m := o.MetricOptions; m != nil && m.MRStateMetrics != nil {
+		r := statemetrics.NewMRStateRecorder(mgr.GetClient(), o.Logger, m.MRStateMetrics, k.List, m.PollStateMetricInterval)
+		if err := mgr.Add(r); err != nil {
+			return fmt.Errorf("cannot register state metrics of %s: %w", k.GVK.Kind, err)
+		}
+	}
+
+	// Initialise the counter to 0, so that rate() sees the first increment.
+	orphaned.WithLabelValues(k.GVK.Kind)
+	name := managed.ControllerName(k.GVK.GroupKind().String())
+	b := ctrl.NewControllerManagedBy(mgr).
+		Named(name).
+		WithOptions(o.ForControllerRuntime()).
+		// Not WithEventFilter, which would also drop the events of the other watches.
+		For(k.Object, builder.WithPredicates(resource.DesiredStateChanged()))
+	for _, w := range watches {
+		w(b)
+	}
+	if err := b.Complete(ratelimiter.NewReconciler(name, NewReconciler(mgr, o, k), o.GlobalRateLimiter)); err != nil {
+		return fmt.Errorf("cannot set up controller of %s: %w", k.GVK.Kind, err)
+	}
+	return nil
+}
+
 // fastPollInterval is the poll interval of objects for which Kind.PollFast is true.
 const fastPollInterval = 5 * time.Second
 
@@ -92,8 +119,7 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 			TypedExternalConnector: k.Connector,
 			orphaner:               &orphaner{live: mgr.GetAPIReader(), kind: k.GVK.Kind, recorder: recorder, log: log},
 		}),
-		// The default initializer sets the external name to the object's name. Connectors set it
-		// here.
+		// Disable the default initializer: each kind sets its own external name.
 		managed.WithInitializers(),
 		// Observe recognises the result of an interrupted create, so it need not be resolved by
 		// hand.
@@ -125,33 +151,6 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 		opts = append(opts, managed.WithChangeLogger(o.ChangeLogOptions.ChangeLogger))
 	}
 	return append(opts, k.Reconciler...)
-}
-
-// Managed starts the controller of a kind. The watches enqueue objects of the kind when other
-// objects change.
-func Managed[T Object](mgr ctrl.Manager, o Options, k Kind[T], watches ...func(*builder.Builder)) error {
-	if m := o.MetricOptions; m != nil && m.MRStateMetrics != nil {
-		r := statemetrics.NewMRStateRecorder(mgr.GetClient(), o.Logger, m.MRStateMetrics, k.List, m.PollStateMetricInterval)
-		if err := mgr.Add(r); err != nil {
-			return fmt.Errorf("cannot register state metrics of %s: %w", k.GVK.Kind, err)
-		}
-	}
-
-	// Initialise the counter to 0, so that rate() sees the first increment.
-	orphaned.WithLabelValues(k.GVK.Kind)
-	name := managed.ControllerName(k.GVK.GroupKind().String())
-	b := ctrl.NewControllerManagedBy(mgr).
-		Named(name).
-		WithOptions(o.ForControllerRuntime()).
-		// Not WithEventFilter, which would also drop the events of the other watches.
-		For(k.Object, builder.WithPredicates(resource.DesiredStateChanged()))
-	for _, w := range watches {
-		w(b)
-	}
-	if err := b.Complete(ratelimiter.NewReconciler(name, NewReconciler(mgr, o, k), o.GlobalRateLimiter)); err != nil {
-		return fmt.Errorf("cannot set up controller of %s: %w", k.GVK.Kind, err)
-	}
-	return nil
 }
 
 // NewReconciler returns the reconciler that Managed runs. Tests use it without a control plane.

@@ -15,6 +15,25 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/terraform/openbao"
 )
 
+// Provider returns upjet's configuration for all kinds.
+func Provider(ctx context.Context) (*config.Provider, error) {
+	tf := openbao.New(nil)
+	s, err := schemaOf(ctx, tf)
+	if err != nil {
+		return nil, err
+	}
+	p := config.NewProvider(s, "openbao", "github.com/ryuvia/provider-terdut", []byte("name: ryuvia/openbao\nresources: {}\n"),
+		config.WithRootGroup("access.openbao.terdut.ryuvia.com"),
+		config.WithShortName("terdut"),
+		config.WithIncludeList(nil),
+		config.WithTerraformPluginFrameworkProvider(tf),
+		config.WithTerraformPluginFrameworkIncludeList([]string{".+"}),
+		config.WithDefaultResourceOptions(configure),
+	)
+	p.ConfigureResources()
+	return p, nil
+}
+
 // A kind is the managed resource of a Terraform resource.
 type kind struct {
 	name         string
@@ -104,25 +123,6 @@ func list(length int, pattern string, markers ...string) []string {
 	}, markers...)
 }
 
-// Provider returns the configuration.
-func Provider(ctx context.Context) (*config.Provider, error) {
-	tf := openbao.New(nil)
-	s, err := schemaOf(ctx, tf)
-	if err != nil {
-		return nil, err
-	}
-	p := config.NewProvider(s, "openbao", "github.com/ryuvia/provider-terdut", []byte("name: ryuvia/openbao\nresources: {}\n"),
-		config.WithRootGroup("access.openbao.terdut.ryuvia.com"),
-		config.WithShortName("terdut"),
-		config.WithIncludeList(nil),
-		config.WithTerraformPluginFrameworkProvider(tf),
-		config.WithTerraformPluginFrameworkIncludeList([]string{".+"}),
-		config.WithDefaultResourceOptions(configure),
-	)
-	p.ConfigureResources()
-	return p, nil
-}
-
 func configure(r *config.Resource) {
 	k := kinds[r.Name]
 	r.ShortGroup, r.Kind, r.Version = "", k.name, "v1alpha1"
@@ -140,6 +140,8 @@ func configure(r *config.Resource) {
 			f.Type = schema.TypeInt
 			markers = []string{"+kubebuilder:validation:Minimum=0", "+kubebuilder:validation:Maximum=2147483647"}
 		}
+		// upjet copies the description into the field's Go comment, where controller-gen reads
+		// markers.
 		f.Description = strings.Join(markers, "\n")
 	}
 	slices.Sort(r.LateInitializer.IgnoredFields)

@@ -1,8 +1,8 @@
 // Package openbao is a Terraform provider for ACL policies and auth method roles of OpenBao.
 //
 // It is not served to Terraform. upjet generates managed resources from its schemas and calls its
-// resources in the same process. An object of a managed resource has no secrets: the secret IDs of
-// an AppRole role are not managed.
+// resources in the same process. No attribute is sensitive, because the provider does not manage
+// the secret IDs of AppRoles.
 package openbao
 
 import (

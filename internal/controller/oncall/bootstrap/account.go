@@ -27,11 +27,12 @@ const (
 	reasonRetained     event.Reason = "RetainedCredential"
 )
 
-// acquire gets a key of the account: from a previous object, with an administrator's key, or as the
-// first user of the server.
-func (e *external) acquire(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+// acquireKey gets an API key for the provider's service account. It tries, in this order: the
+// credential of a deleted Bootstrap, the stored key of the server's first user, the administrator's
+// key in the spec, and creating the first user.
+func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	if e.cred.AnyToken() == "" {
-		if err := e.reserve(ctx, mg); err != nil || e.cred.Complete() {
+		if err := e.reserveCredential(ctx, mg); err != nil || e.cred.Complete() {
 			return err
 		}
 	}
@@ -41,7 +42,7 @@ func (e *external) acquire(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 		}
 		e.cred.AdminToken = "" // The server was reset.
 	}
-	key, attempt, err := e.adminKey(ctx, mg)
+	key, adminKeyVersion, err := e.adminKey(ctx, mg)
 	if err != nil {
 		return err
 	}
@@ -50,15 +51,15 @@ func (e *external) acquire(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 			return err
 		}
 	}
-	if err := e.createFirstUser(ctx, mg, attempt); err != nil {
+	if err := e.createFirstUser(ctx, mg, adminKeyVersion); err != nil {
 		return err
 	}
 	return e.ensureAccount(ctx, mg, e.cred.AdminToken, false)
 }
 
-// reserve stores a credential before the server issues a key. It takes over the credential of a
-// previous object with the same name and server.
-func (e *external) reserve(ctx context.Context, mg *v1alpha1.Bootstrap) (err error) {
+// reserveCredential stores a credential before the server issues a key. It takes over the
+// credential of a previous object with the same name and server.
+func (e *external) reserveCredential(ctx context.Context, mg *v1alpha1.Bootstrap) (err error) {
 	c := e.cred
 	if !c.Stored() {
 		c.Endpoint, c.Trigger = e.server.Endpoint(), trigger(mg)
@@ -101,11 +102,11 @@ func (e *external) namespaceUID(ctx context.Context, mg *v1alpha1.Bootstrap) (ty
 
 // createFirstUser creates the first user of the server. This is the only request without a key, and
 // the server accepts it once.
-func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, attempt string) error {
+func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, adminKeyVersion string) error {
 	c, p := e.cred, mg.Spec.ForProvider
 	b, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
 	if terdut.IsForbidden(err) {
-		c.FailedAttempt = attempt
+		c.FailedAttempt = adminKeyVersion
 		if err := e.store.Save(ctx, c); err != nil {
 			return err
 		}
@@ -140,9 +141,10 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
 	if a.ID != c.ServiceAccountID {
-		// It results from an interrupted create of this object, or has another owner.
+		// The account results from an interrupted create of this object, or has another owner.
 		c.ClearAccount()
-		c.ServiceAccountID, c.AccountExisted, c.CreatingKey = a.ID, fromSpec && !c.CreatingAccount, c.CreatingAccount
+		c.ServiceAccountID, c.CreatingKey = a.ID, c.CreatingAccount
+		c.AccountExisted = fromSpec && !c.CreatingAccount
 	}
 	return e.createKey(ctx, mg, cl)
 }
@@ -151,8 +153,8 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 // credential, to recognise the account after an interruption.
 func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
 	c, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
-	first := !c.CreatingAccount
-	if first {
+	firstAttempt := !c.CreatingAccount
+	if firstAttempt {
 		c.CreatingAccount, c.CreatingKey, c.LastKeyID = true, true, 0
 		if err := e.store.Save(ctx, c); err != nil {
 			return err
@@ -160,7 +162,7 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 	}
 	n, err := cl.CreateServiceAccount(ctx, name, terdut.ScopeInstance, 0)
 	if err != nil {
-		if first && !terdut.IsUncertain(err) {
+		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so an account that appears later has another owner.
 			c.CreatingAccount, c.CreatingKey = false, false
 			err = errors.Join(err, e.store.Save(ctx, c))
@@ -168,7 +170,7 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 		return err
 	}
 	c.AccountExisted = false
-	if err := e.storeKey(ctx, mg, n.ID, n.Key, first && !n.OtherKey); err != nil {
+	if err := e.storeKey(ctx, mg, n.ID, n.Key, firstAttempt && !n.OtherKey); err != nil {
 		return err
 	}
 	e.Event(mg, reasonAccount, "created service account %d %q", n.ID, name)

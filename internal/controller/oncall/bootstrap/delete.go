@@ -99,7 +99,7 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	} else {
 		err = e.revokeOwnKeys(ctx, cl)
 	}
-	if err != nil && !refused(err) {
+	if err != nil && !isKeyRefused(err) {
 		return err
 	}
 	if state, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
@@ -119,12 +119,13 @@ func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap,
 		}
 		c.ServiceAccountID, c.AccountExisted = a.ID, !c.CreatingAccount
 	}
+	ownedByOther := func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) }
 	switch err := e.listKeys(ctx, cl); {
 	case terdut.IsNotFound(err), terdut.IsUnauthorized(err) && c.DeletingAccount: // The deletion also revokes the key of the client.
 		return removed, nil
 	case err != nil:
 		return 0, err
-	case !c.AccountExisted && !e.keysHidden && !slices.ContainsFunc(e.keys, func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) }):
+	case !c.AccountExisted && !e.keysHidden && !slices.ContainsFunc(e.keys, ownedByOther):
 		return exclusive, nil
 	case c.Complete() || len(e.unusedKeys()) > 0:
 		return shared, nil
@@ -155,7 +156,7 @@ func (e *external) blockingTeam(ctx context.Context, mg *v1alpha1.Bootstrap) (st
 	if err != nil {
 		return "", fmt.Errorf("cannot list ProviderConfigs: %w", err)
 	}
-	elsewhere := ""
+	inOtherNamespace := ""
 	for i := range configs.Items {
 		teams := &v1alpha1.TeamList{}
 		key := connect.ConfigKey(connect.KindProviderConfig, mg.GetNamespace(), configs.Items[i].GetName())
@@ -168,15 +169,15 @@ func (e *external) blockingTeam(ctx context.Context, mg *v1alpha1.Bootstrap) (st
 			if t.GetNamespace() == mg.GetNamespace() || meta.WasDeleted(t) {
 				return name, nil
 			}
-			elsewhere = name
+			inOtherNamespace = name
 		}
 	}
-	if elsewhere == "" {
+	if inOtherNamespace == "" {
 		return "", nil
 	}
 	terminating, err := owner.NamespaceTerminating(ctx, e.live, mg.GetNamespace())
 	if err != nil || terminating {
 		return "", err
 	}
-	return elsewhere, nil
+	return inOtherNamespace, nil
 }

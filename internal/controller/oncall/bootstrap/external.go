@@ -65,7 +65,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	c := e.cred
 	err := e.listKeys(ctx, e.server.WithToken(c.Token))
-	if refused(err) {
+	if isKeyRefused(err) {
 		e.keyRefused = true
 		if err := e.checkStateLost(ctx, mg); err != nil {
 			return e.Problem(mg, err)
@@ -78,7 +78,9 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(c.ServiceAccountID, 10)); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	if c.Trigger != trigger(mg) || c.CABundle != e.caBundle || c.FailedAttempt != "" || c.RetiredKeyID != 0 || (c.CreatingKey && !e.keysHidden) {
+	specChanged := c.Trigger != trigger(mg) || c.CABundle != e.caBundle
+	revocationPending := c.RetiredKeyID != 0 || (c.CreatingKey && !e.keysHidden)
+	if specChanged || revocationPending || c.FailedAttempt != "" {
 		return report.Outdated, nil
 	}
 	e.reportReady(ctx, mg)
@@ -94,8 +96,8 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 	e.Available(mg, v1alpha1.ReasonBootstrapped, message)
 }
 
-// refused reports whether the server does not know a key or its account.
-func refused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
+// isKeyRefused reports whether the server does not know a key or its account.
+func isKeyRefused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
 // checkStateLost returns errStateLost if the server already has users, and the attempt to get a key
 // has failed. It returns nil if the administrator's key in the spec has changed since that attempt.
@@ -104,12 +106,12 @@ func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) e
 	if c.FailedAttempt == "" || c.AdminToken != "" {
 		return nil
 	}
-	if _, attempt, err := e.adminKey(ctx, mg); err != nil || attempt != c.FailedAttempt {
+	if _, keyVersion, err := e.adminKey(ctx, mg); err != nil || keyVersion != c.FailedAttempt {
 		return err
 	}
 	if !c.Complete() {
 		// The credential of a previous object may have been restored since the attempt.
-		if kept, err := e.store.Predecessor(ctx, c); err != nil || kept != nil {
+		if predecessor, err := e.store.Predecessor(ctx, c); err != nil || predecessor != nil {
 			return err
 		}
 	}
@@ -119,12 +121,12 @@ func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) e
 var errStateLost = report.Stopped(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
 	"set spec.forProvider.adminKeySecretRef to a Secret of this namespace with an administrator's API key")
 
-// noAdminKey is the attempt without an administrator's key.
+// noAdminKey is the key version if there is no administrator's key.
 const noAdminKey = "without an administrator's key"
 
 // adminKey returns the administrator's key from the Secret in the spec, or an empty key. The
-// returned attempt identifies the version of that Secret.
-func (e *external) adminKey(ctx context.Context, mg *v1alpha1.Bootstrap) (key terdut.Secret, attempt string, err error) {
+// returned keyVersion identifies the version of that Secret.
+func (e *external) adminKey(ctx context.Context, mg *v1alpha1.Bootstrap) (key terdut.Secret, keyVersion string, err error) {
 	ref := mg.Spec.ForProvider.AdminKeySecretRef
 	if ref == nil {
 		return "", noAdminKey, nil
@@ -162,7 +164,7 @@ func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Bootstrap) (man
 
 // Create creates the account, or continues an interrupted create.
 func (e *external) Create(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalCreation, error) {
-	if err := e.acquire(ctx, mg); err != nil {
+	if err := e.acquireKey(ctx, mg); err != nil {
 		return managed.ExternalCreation{}, e.Fail(mg, err)
 	}
 	meta.SetExternalName(mg, strconv.FormatInt(e.cred.ServiceAccountID, 10))
@@ -174,7 +176,7 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalUpdate, error) {
 	update := e.rotate
 	if e.keyRefused {
-		update = e.acquire
+		update = e.acquireKey
 	}
 	if err := update(ctx, mg); err != nil {
 		return managed.ExternalUpdate{}, e.Fail(mg, err)

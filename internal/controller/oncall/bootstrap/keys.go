@@ -13,6 +13,29 @@ import (
 // the keys that it has created. Keys of interrupted attempts are recognised by their id, because
 // the server numbers keys in the order of their creation.
 
+// rotate creates a new key if the spec requests one, and then revokes the previous one.
+func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+	cl := e.server.WithToken(e.cred.Token)
+	if e.cred.Trigger != trigger(mg) {
+		if e.currentKeyListed() {
+			// Keys that others create from now on must not count as results of an interrupted
+			// attempt.
+			if err := e.revokeUnusedKeys(ctx, mg, cl); err != nil {
+				return err
+			}
+			e.cred.CreatingKey = false
+		}
+		if err := e.createKey(ctx, mg, cl); err != nil {
+			return err
+		}
+		cl = e.server.WithToken(e.cred.Token)
+		if err := e.listKeys(ctx, cl); err != nil {
+			return err
+		}
+	}
+	return e.revokeUnusedKeys(ctx, mg, cl)
+}
+
 // listKeys reads the keys of the account. It is not an error if the server cannot list keys: the
 // server has still accepted the key of the client.
 func (e *external) listKeys(ctx context.Context, cl *terdut.Client) (err error) {
@@ -36,7 +59,9 @@ func (e *external) ownsKey(id int64) bool {
 	if id == c.KeyID || id == c.RetiredKeyID {
 		return true
 	}
-	return c.CreatingKey && id > c.LastKeyID && (c.KeyID <= c.LastKeyID || id < c.KeyID)
+	// The attempts began after LastKeyID, and ended when a new key was stored.
+	newKeyStored := c.KeyID > c.LastKeyID
+	return c.CreatingKey && id > c.LastKeyID && (!newKeyStored || id < c.KeyID)
 }
 
 // unusedKeys returns the keys that this object has created and does not use.
@@ -53,29 +78,6 @@ func (e *external) unusedKeys() []int64 {
 	return ids
 }
 
-// rotate creates a new key if the spec requests one, and then revokes the previous one.
-func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap) error {
-	cl := e.server.WithToken(e.cred.Token)
-	if e.cred.Trigger != trigger(mg) {
-		if e.currentKeyListed() {
-			// Keys that others create from now on must not count as results of an interrupted
-			// attempt.
-			if err := e.revoke(ctx, mg, cl); err != nil {
-				return err
-			}
-			e.cred.CreatingKey = false
-		}
-		if err := e.createKey(ctx, mg, cl); err != nil {
-			return err
-		}
-		cl = e.server.WithToken(e.cred.Token)
-		if err := e.listKeys(ctx, cl); err != nil {
-			return err
-		}
-	}
-	return e.revoke(ctx, mg, cl)
-}
-
 // createKey creates and stores a key of the account. It first stores the highest id of the existing
 // keys, to recognise the keys of interrupted attempts.
 func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
@@ -87,8 +89,8 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 		}
 		c.RetiredKeyID = 0
 	}
-	first := !c.CreatingKey
-	if first {
+	firstAttempt := !c.CreatingKey
+	if firstAttempt {
 		if err := e.listKeys(ctx, cl); err != nil {
 			return err
 		}
@@ -104,14 +106,14 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 	}
 	k, err := cl.CreateServiceAccountKey(ctx, c.ServiceAccountID)
 	if err != nil {
-		if first && !terdut.IsUncertain(err) {
+		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so a key that appears later has another owner.
 			c.CreatingKey = false
 			err = errors.Join(err, e.store.Save(ctx, c))
 		}
 		return err
 	}
-	if err := e.storeKey(ctx, mg, c.ServiceAccountID, *k, first); err != nil {
+	if err := e.storeKey(ctx, mg, c.ServiceAccountID, *k, firstAttempt); err != nil {
 		return err
 	}
 	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, c.ServiceAccountID)
@@ -120,17 +122,17 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 
 // storeKey stores a new key and deletes that of the first user. If the first attempt was
 // successful, there are no keys of interrupted attempts.
-func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey, first bool) error {
+func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey, firstAttempt bool) error {
 	c := e.cred
 	c.SetKey(account, k, trigger(mg))
 	c.AdminToken, c.FailedAttempt, c.CreatingAccount, c.CABundle = "", "", false, e.caBundle
-	c.CreatingKey = c.CreatingKey && !first
+	c.CreatingKey = c.CreatingKey && !firstAttempt
 	return e.store.SaveKey(ctx, c)
 }
 
-// revoke revokes the unused keys of this object. They stay in the credential until the next
-// reconcile has verified that they are gone.
-func (e *external) revoke(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
+// revokeUnusedKeys revokes the unused keys of this object. They stay in the credential until the
+// next reconcile has verified that they are gone.
+func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
 	c, unused := e.cred, e.unusedKeys()
 	if !e.keysHidden && !e.currentKeyListed() {
 		unused = nil

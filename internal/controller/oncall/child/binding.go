@@ -17,7 +17,9 @@ import (
 // annotationBinding is the annotation that holds a binding.
 const annotationBinding = "oncall.terdut.ryuvia.com/binding"
 
-// A binding is what an object stores about its item, besides the id, which is the external name.
+// A binding links an object to its item: the escalation policy, switch or integration on the
+// server. It complements the external name, which is the item's id.
+//
 // With a binding and no external name, a create was interrupted. With an external name and no
 // binding, a user has assigned an existing item to the object.
 //
@@ -72,7 +74,7 @@ func (b *binding) upToDate(want, stored Item) bool {
 	return slices.Equal(want.Values, stored.Values) || (b != nil && slices.Equal(b.Sent, want.Values) && slices.Equal(b.Stored, stored.Values))
 }
 
-// newBinding returns the binding of a create.
+// newBinding returns the binding to store before the item is created.
 func newBinding(mg setup.Object, t *Team, want Item) *binding {
 	return &binding{Child: mg.GetUID(), Team: t.Object.GetUID(), Incarnation: t.incarnation, Name: want.Name, Detail: want.Detail}
 }
@@ -89,10 +91,10 @@ func (b *binding) updated(mg setup.Object, t *Team, want, stored Item) *binding 
 	return n
 }
 
-// save writes the annotations of a binding and an external name, and removes those that are empty.
-// It returns a conflict if the object has changed, so that an outdated object from the cache does
-// not replace newer annotations.
-func save(ctx context.Context, kube client.Client, mg setup.Object, b *binding, externalName string) error {
+// saveBinding writes the annotations of a binding and an external name, and removes those that are
+// empty. It returns a conflict if the object has changed, so that an outdated object from the cache
+// does not replace newer annotations.
+func saveBinding(ctx context.Context, kube client.Client, mg setup.Object, b *binding, externalName string) error {
 	patched := mg.DeepCopyObject().(client.Object) // The response must not replace the caller's status.
 	meta.RemoveAnnotations(patched, annotationBinding, meta.AnnotationKeyExternalName)
 	if b != nil {

@@ -16,7 +16,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// external reconciles one object once.
+// external reconciles one object with its item: an escalation policy, switch or integration on the
+// server. The object's binding is an annotation that identifies the item. Its siblings are the
+// other objects of the same kind and Team.
 type external[T setup.Object] struct {
 	*Connector[T]
 
@@ -58,91 +60,6 @@ type plan struct {
 	forget bool
 }
 
-func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
-	f.items, err = e.items.List(ctx)
-	if f.teamGone = terdut.IsNotFound(err); err != nil && !f.teamGone {
-		return f, err
-	}
-	if f.siblings, err = e.siblingsOf(ctx, mg); err != nil {
-		return f, err
-	}
-	if !f.teamGone && !e.team.leaving && !meta.WasDeleted(mg) && !setup.OnlyObserves(mg) {
-		f.want, err = e.items.Want(ctx)
-	}
-	return f, err
-}
-
-// decide returns the plan for an object, or a StopError if a user must act first.
-func (e *external[T]) decide(mg T, f facts) (plan, error) {
-	ref, invalid := referenceOf(mg, e.team)
-	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
-		// An equal policy on the server belongs to this object without a write.
-		ref.Unfinished = &f.want
-	}
-	own, ambiguous := ref.Find(f.items, f.ownedBySibling)
-	// A user may have copied the annotations of another object. Then the item belongs to the older
-	// one.
-	owner := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older && own != nil && s.id == own.ID })
-	if owner >= 0 && (meta.WasDeleted(mg) || e.team.leaving) {
-		own = nil
-	}
-	older := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older })
-	switch {
-	case meta.WasDeleted(mg):
-		return plan{own: own}, nil
-	case e.team.leaving:
-		return plan{own: own, forget: true}, nil
-	case f.teamGone:
-		return plan{}, report.Stopped(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
-	case invalid != nil:
-		return plan{}, invalid
-	case ambiguous != nil:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, ambiguous)
-	case e.kind.Single && older >= 0:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, f.siblings[older].name, e.kind.Noun)
-	case owner >= 0:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
-			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
-			e.kind.Noun, own.ID, f.siblings[owner].name, meta.AnnotationKeyExternalName)
-	}
-	replace, err := e.items.Check(own)
-	if err != nil {
-		return plan{}, err
-	}
-	p := plan{want: f.want, own: own, create: own == nil || replace}
-	if own == nil {
-		if err := e.conflict(f); err != nil && !ref.TrustID {
-			// The external name is from a previous incarnation of the team. Remove it first. Then
-			// the next reconcile reports the conflict, and a user can take the item over by setting
-			// its id.
-			return plan{forget: true}, nil
-		} else if err != nil {
-			return plan{}, err
-		}
-		return p, nil
-	}
-	b := bindingOf(mg)
-	p.update = !b.upToDate(p.want, *own)
-	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
-	return p, nil
-}
-
-// conflict returns a StopError if the wanted item cannot be created because of another one.
-func (e *external[T]) conflict(f facts) error {
-	for _, i := range f.items {
-		switch {
-		case e.kind.Single && !f.ownedBySibling(i):
-			return report.Stopped(v1alpha1.ReasonConflict,
-				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s",
-				i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
-		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
-			return report.Stopped(v1alpha1.ReasonConflict,
-				"%s %d already has the name %q; to take it over, set the annotation %s to its id", e.kind.Noun, i.ID, i.Name, meta.AnnotationKeyExternalName)
-		}
-	}
-	return nil
-}
-
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	if w := e.wait; w != nil {
 		if !meta.WasDeleted(mg) || (created(mg) && !w.absent) {
@@ -180,6 +97,90 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	}
 	e.Available(mg, v1alpha1.ReasonInSync, "")
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !p.save}, nil
+}
+
+func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
+	f.items, err = e.items.List(ctx)
+	if f.teamGone = terdut.IsNotFound(err); err != nil && !f.teamGone {
+		return f, err
+	}
+	if f.siblings, err = e.siblingsOf(ctx, mg); err != nil {
+		return f, err
+	}
+	if !f.teamGone && !e.team.leaving && !meta.WasDeleted(mg) && !setup.OnlyObserves(mg) {
+		f.want, err = e.items.Want(ctx)
+	}
+	return f, err
+}
+
+// decide returns the plan for an object, or a StopError if a user must act first.
+func (e *external[T]) decide(mg T, f facts) (plan, error) {
+	ref, invalidIDErr := referenceOf(mg, e.team)
+	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
+		// Adopt an identical policy on the server, as if this object had created it.
+		ref.Unfinished = &f.want
+	}
+	own, ambiguousErr := ref.Find(f.items, f.ownedBySibling)
+	// A user may have copied the annotations of another object. Then the item belongs to the older
+	// one.
+	owningSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older && own != nil && s.id == own.ID })
+	if owningSibling >= 0 && (meta.WasDeleted(mg) || e.team.leaving) {
+		own = nil
+	}
+	older := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older })
+	switch {
+	case meta.WasDeleted(mg):
+		return plan{own: own}, nil
+	case e.team.leaving:
+		return plan{own: own, forget: true}, nil
+	case f.teamGone:
+		return plan{}, report.Stopped(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
+	case invalidIDErr != nil:
+		return plan{}, invalidIDErr
+	case ambiguousErr != nil:
+		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, ambiguousErr)
+	case e.kind.Single && older >= 0:
+		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, f.siblings[older].name, e.kind.Noun)
+	case owningSibling >= 0:
+		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
+			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
+			e.kind.Noun, own.ID, f.siblings[owningSibling].name, meta.AnnotationKeyExternalName)
+	}
+	replace, err := e.items.Check(own)
+	if err != nil {
+		return plan{}, err
+	}
+	p := plan{want: f.want, own: own, create: own == nil || replace}
+	if own == nil {
+		if err := e.conflict(f); err != nil && !ref.TrustID {
+			// The team was recreated, so the external name is stale. Remove it first. The next
+			// reconcile reports the conflict, and a user can adopt the item by setting its id.
+			return plan{forget: true}, nil
+		} else if err != nil {
+			return plan{}, err
+		}
+		return p, nil
+	}
+	b := bindingOf(mg)
+	p.update = !b.upToDate(p.want, *own)
+	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
+	return p, nil
+}
+
+// conflict returns a StopError if the wanted item cannot be created because of another one.
+func (e *external[T]) conflict(f facts) error {
+	for _, i := range f.items {
+		switch {
+		case e.kind.Single && !f.ownedBySibling(i):
+			return report.Stopped(v1alpha1.ReasonConflict,
+				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s",
+				i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
+		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
+			return report.Stopped(v1alpha1.ReasonConflict,
+				"%s %d already has the name %q; to take it over, set the annotation %s to its id", e.kind.Noun, i.ID, i.Name, meta.AnnotationKeyExternalName)
+		}
+	}
+	return nil
 }
 
 // observeOnly reports the item whose id is the external name.
@@ -225,23 +226,23 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 		return err
 	}
 	b := newBinding(mg, e.team, p.want)
-	first := meta.GetExternalName(mg) != "" || !reflect.DeepEqual(b, bindingOf(mg))
-	if first {
-		if err := save(ctx, e.Kube, mg, b, ""); err != nil {
+	firstAttempt := meta.GetExternalName(mg) != "" || !reflect.DeepEqual(b, bindingOf(mg))
+	if firstAttempt {
+		if err := saveBinding(ctx, e.Kube, mg, b, ""); err != nil {
 			return err
 		}
 	}
 	i, err := e.items.Create(ctx)
 	if err != nil {
-		if first && i.ID == 0 && !terdut.IsUncertain(err) {
+		if firstAttempt && i.ID == 0 && !terdut.IsUncertain(err) {
 			// The server did not create it, so an item that appears later has another owner. If the
 			// binding cannot be removed, the object takes such an item over.
-			_ = save(ctx, e.Kube, mg, nil, "")
+			_ = saveBinding(ctx, e.Kube, mg, nil, "")
 		}
 		return err
 	}
 	if n := b.updated(mg, e.team, p.want, i); !reflect.DeepEqual(b, n) {
-		_ = save(ctx, e.Kube, mg, n, "") // If this fails, the next reconcile sends the same values again.
+		_ = saveBinding(ctx, e.Kube, mg, n, "") // If this fails, the next reconcile sends the same values again.
 	}
 	meta.SetExternalName(mg, fmt.Sprint(i.ID))
 	return nil
@@ -257,7 +258,7 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 		if err := e.delete(ctx, p.own); err != nil {
 			return err
 		}
-		return save(ctx, e.Kube, mg, nil, "")
+		return saveBinding(ctx, e.Kube, mg, nil, "")
 	}
 	if p.update {
 		if err := e.items.Update(ctx, p.own.ID); err != nil {
@@ -278,7 +279,7 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 	e.Available(mg, v1alpha1.ReasonInSync, "")
 	b := bindingOf(mg)
 	if n := b.updated(mg, e.team, p.want, *p.own); p.save || !reflect.DeepEqual(b, n) {
-		return save(ctx, e.Kube, mg, n, fmt.Sprint(p.own.ID))
+		return saveBinding(ctx, e.Kube, mg, n, fmt.Sprint(p.own.ID))
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ type Team struct {
 	// Client has the API key of the team.
 	Client *terdut.Client
 
-	// incarnation and config are those of the credential.
+	// incarnation changes when the team is recreated. config is the provider config of the Team.
 	incarnation string
 	config      credential.Owner
 	// leaving is true if the object now refers to another Team. Its item in this team is deleted.
@@ -58,7 +58,7 @@ func wait(format string, args ...any) error { return &waitError{message: fmt.Spr
 // Secret in the provider's namespace, never from a spec or a status.
 func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, error) {
 	b := bindingOf(mg)
-	var origin *v1alpha1.Team
+	var boundTeam *v1alpha1.Team
 	if b != nil {
 		// The Team that the item was created in.
 		l := &v1alpha1.TeamList{}
@@ -66,24 +66,25 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 			return nil, fmt.Errorf("cannot list Teams: %w", err)
 		}
 		if i := slices.IndexFunc(l.Items, func(o v1alpha1.Team) bool { return o.GetUID() == b.Team }); i >= 0 {
-			origin = &l.Items[i]
+			boundTeam = &l.Items[i]
 		}
 	}
 	deleted := meta.WasDeleted(mg)
 	switch {
 	case deleted && !created(mg):
 		return nil, wait("nothing was created")
-	case deleted && origin != nil:
-		return c.open(ctx, origin)
+	case deleted && boundTeam != nil:
+		return c.open(ctx, boundTeam)
 	}
+	mayDelete := managed.NewManagementPoliciesResolver(true, mg.GetManagementPolicies()).ShouldDelete()
 	current, err := c.resolve(ctx, mg)
 	switch {
 	case err != nil:
 		return nil, err
 	case deleted:
 		return c.open(ctx, current)
-	case origin != nil && origin.GetUID() != current.GetUID() && managed.NewManagementPoliciesResolver(true, mg.GetManagementPolicies()).ShouldDelete():
-		team, err := c.open(ctx, origin)
+	case boundTeam != nil && boundTeam.GetUID() != current.GetUID() && mayDelete:
+		team, err := c.open(ctx, boundTeam)
 		if err == nil {
 			team.leaving = true
 		}

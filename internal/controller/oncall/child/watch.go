@@ -45,7 +45,8 @@ func (k Kind[T]) watches(kube client.Reader, credentials *credential.Store) func
 	}
 }
 
-// waitingSiblings returns the siblings of an object that are not Ready. They may wait for its name.
+// waitingSiblings returns the other objects of the same kind and Team that are not Ready. They may
+// have had a name conflict with the changed object.
 func waitingSiblings(kube client.Reader, list func() resource.ManagedList) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		l := list()

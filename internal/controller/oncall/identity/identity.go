@@ -53,13 +53,13 @@ type Reference struct {
 
 // Find returns the item of the managed resource, or nil. It returns an error if several items can
 // be the result of the unfinished create. It ignores items of other managed resources.
-func (r Reference) Find(items []Item, others func(Item) bool) (*Item, error) {
+func (r Reference) Find(items []Item, ownedByOther func(Item) bool) (*Item, error) {
 	var own *Item
 	var ids []int64
 	for _, i := range items {
-		created := r.Unfinished != nil && SameName(r.Unfinished.Name, i.Name) && i.Detail == r.Unfinished.Detail && !others(i)
-		stored := i.ID == r.ID && (r.TrustID || (SameName(r.Name, i.Name) && !others(i)))
-		if created || stored {
+		matchesCreate := r.Unfinished != nil && SameName(r.Unfinished.Name, i.Name) && i.Detail == r.Unfinished.Detail && !ownedByOther(i)
+		matchesID := i.ID == r.ID && (r.TrustID || (SameName(r.Name, i.Name) && !ownedByOther(i)))
+		if matchesCreate || matchesID {
 			own, ids = &i, append(ids, i.ID)
 		}
 	}

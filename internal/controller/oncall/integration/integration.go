@@ -89,6 +89,7 @@ func (n *integrations) name() string {
 	return ptr.Deref(n.mg.Spec.ForProvider.Name, n.mg.Name)
 }
 
+// Check requests a replacement if the webhook was never stored or the kind has changed.
 func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 	s := n.secret
 	if own == nil || meta.GetExternalName(n.mg) == "" {
@@ -99,7 +100,9 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 		return own != nil && s.webhookOf != fmt.Sprint(own.ID), nil
 	}
 	id := fmt.Sprint(own.ID)
-	if s.object == nil || s.ownedByOther || (!s.complete && s.webhookOf == id) || (s.complete && s.webhookOf != id && s.webhookOf != "") {
+	contentDeleted := !s.complete && s.webhookOf == id
+	hasOtherWebhook := s.complete && s.webhookOf != id && s.webhookOf != ""
+	if s.object == nil || s.ownedByOther || contentDeleted || hasOtherWebhook {
 		return false, report.Stopped(v1alpha1.ReasonWebhookSecretLost,
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
 			n.mg.Spec.ForProvider.SecretName)

@@ -32,7 +32,8 @@ const (
 	reasonLeft           event.Reason = "LeftTeam"
 )
 
-// act carries out the plan.
+// act runs the steps that decide has planned. They store their results in the Team's credential
+// Secret, so that the next reconcile can continue after an interruption.
 func (e *external) act(ctx context.Context, mg *v1alpha1.Team) error {
 	for _, s := range e.plan.steps {
 		if err := e.do(ctx, mg, s); err != nil {
@@ -98,8 +99,8 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a team with the name %q", name)
 	}
 	defer end()
-	first := c.PendingTeamName != name
-	if first {
+	firstAttempt := c.PendingTeamName != name
+	if firstAttempt {
 		// Another object may have created it since Observe. A name that differs only in case counts
 		// as taken, because some servers ignore case: after an interruption, that team would look
 		// like the result of this create.
@@ -122,7 +123,7 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 	}
 	t, err := e.server.Client.CreateTeam(ctx, name)
 	if err != nil {
-		if first && !terdut.IsUncertain(err) {
+		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so a team that appears later has another owner.
 			c.PendingTeamName = ""
 			err = errors.Join(err, e.store.Save(ctx, c))

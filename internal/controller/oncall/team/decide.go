@@ -17,7 +17,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
 
-// A step changes one thing on the server and in the credential. It can be repeated.
+// A step is one idempotent change of the server and of the credential. The credential is the Secret
+// in which the provider stores the team's id and API key.
 type step string
 
 const (
@@ -43,6 +44,58 @@ type plan struct {
 	member, owner *string
 }
 
+// decide returns the plan for a Team, or a StopError if a user must act first.
+func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f facts) (p plan, err error) {
+	if p.own, err = find(mg, c, s, f); err != nil {
+		return p, err
+	}
+	name := nameOf(mg)
+	nameUpToDate := p.own != nil && (p.own.Name == name || (c.TeamName == name && c.TeamNameOnServer == p.own.Name))
+	for _, t := range f.teams {
+		switch {
+		case nameUpToDate || t.Name != name: // No name conflict.
+		case p.own == nil:
+			return p, report.Stopped(v1alpha1.ReasonConflict,
+				"team %d already has the name %q: choose another displayName, or set the external name to %d to take the team over", t.ID, name, t.ID)
+		default:
+			return p, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, name)
+		}
+	}
+
+	add := func(s step, needed bool) {
+		if needed {
+			p.steps = append(p.steps, s)
+		}
+	}
+	team, account := p.own, f.account
+	if team == nil {
+		switch {
+		case c.TeamID != 0 && serverWasReset(c, s):
+			p.recreateReason = fmt.Sprintf("the server was reset and has lost team %d", c.TeamID)
+		case c.TeamID != 0:
+			p.recreateReason = fmt.Sprintf("team %d was deleted on the server", c.TeamID)
+		}
+		team = &terdut.Team{}
+		add(createTeam, true)
+	} else {
+		add(takeOverTeam, c.TeamID == 0)
+		add(renameTeam, !nameUpToDate)
+		add(storeTeam, c.TeamID != 0 && nameUpToDate && !credentialUpToDate(c, s, name, team))
+	}
+	if account != nil && mustReplaceAccount(c, s, f, team) {
+		add(deleteAccount, true)
+		account = nil
+	}
+	add(createAccount, account == nil)
+	needsNewKey := account != nil && (!f.keyWorks || c.Trigger != trigger(mg))
+	add(createKey, needsNewKey)
+	hasUnusedKeys := account != nil && (c.RetiredKeyID != 0 || len(f.keys) > 1)
+	add(revokeKeys, needsNewKey || hasUnusedKeys)
+	p.member, p.owner = groups(mg, c, team)
+	add(setGroups, p.member != nil || p.owner != nil)
+	return p, nil
+}
+
 // serverWasReset reports whether the server has lost all teams, because the provider has
 // bootstrapped it again since the team was created.
 func serverWasReset(c *credential.Credential, s *connect.Server) bool {
@@ -54,12 +107,12 @@ func serverWasReset(c *credential.Credential, s *connect.Server) bool {
 func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
 	// Only the provider creates an account with this name, so the team with the account is the one
 	// of this object.
-	proven := f.account != nil && f.account.TeamID == c.TeamID
-	ref := identity.Reference{ID: c.TeamID, Name: c.TeamNameOnServer, TrustID: proven}
+	hasOwnAccount := f.account != nil && f.account.TeamID == c.TeamID
+	ref := identity.Reference{ID: c.TeamID, Name: c.TeamNameOnServer, TrustID: hasOwnAccount}
 	switch {
 	case c.TeamID != 0 && serverWasReset(c, s):
 		return nil, nil
-	case c.TeamID != 0 && c.Endpoint != s.Endpoint && !proven:
+	case c.TeamID != 0 && c.Endpoint != s.Endpoint && !hasOwnAccount:
 		return nil, report.Stopped(v1alpha1.ReasonServerChanged,
 			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
 			s.Endpoint, c.TeamID, c.Endpoint)
@@ -95,59 +148,8 @@ func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fact
 	return nil, nil
 }
 
-// decide returns the plan for a Team, or a StopError if a user must act first.
-func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f facts) (p plan, err error) {
-	if p.own, err = find(mg, c, s, f); err != nil {
-		return p, err
-	}
-	name := nameOf(mg)
-	named := p.own != nil && (p.own.Name == name || (c.TeamName == name && c.TeamNameOnServer == p.own.Name))
-	for _, t := range f.teams {
-		switch {
-		case named || t.Name != name:
-		case p.own == nil:
-			return p, report.Stopped(v1alpha1.ReasonConflict,
-				"team %d already has the name %q: choose another displayName, or set the external name to %d to take the team over", t.ID, name, t.ID)
-		default:
-			return p, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, name)
-		}
-	}
-
-	add := func(s step, needed bool) {
-		if needed {
-			p.steps = append(p.steps, s)
-		}
-	}
-	team, account := p.own, f.account
-	if team == nil {
-		switch {
-		case c.TeamID != 0 && serverWasReset(c, s):
-			p.recreateReason = fmt.Sprintf("the server was reset and has lost team %d", c.TeamID)
-		case c.TeamID != 0:
-			p.recreateReason = fmt.Sprintf("team %d was deleted on the server", c.TeamID)
-		}
-		team = &terdut.Team{}
-		add(createTeam, true)
-	} else {
-		add(takeOverTeam, c.TeamID == 0)
-		add(renameTeam, !named)
-		add(storeTeam, c.TeamID != 0 && named && !credentialUpToDate(c, s, name, team))
-	}
-	if account != nil && mustReplaceAccount(c, s, f, team) {
-		add(deleteAccount, true)
-		account = nil
-	}
-	add(createAccount, account == nil)
-	renew := account != nil && (!f.keyWorks || c.Trigger != trigger(mg))
-	add(createKey, renew)
-	add(revokeKeys, renew || (account != nil && (c.RetiredKeyID != 0 || len(f.keys) > 1)))
-	p.member, p.owner = groups(mg, c, team)
-	add(setGroups, p.member != nil || p.owner != nil)
-	return p, nil
-}
-
-// mustReplaceAccount reports whether the service account has outlived its team, or has a key whose id
-// the provider cannot find. Only deleting the account revokes such a key.
+// mustReplaceAccount reports whether the service account has outlived its team, or has a key whose
+// id the provider cannot find. Only deleting the account revokes such a key.
 func mustReplaceAccount(c *credential.Credential, s *connect.Server, f facts, t *terdut.Team) bool {
 	keyIsStored := c.Endpoint == s.Endpoint && c.ServiceAccountID == f.account.ID
 	return f.account.TeamID != t.ID || (f.keysHidden && !keyIsStored)

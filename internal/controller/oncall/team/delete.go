@@ -19,7 +19,7 @@ import (
 // Delete deletes the team, its service account and the credential. It only uses the credential, not
 // the spec.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalDelete, error) {
-	configDeleted, err := e.connectDeleted(ctx)
+	configDeleted, err := e.connectForDelete(ctx)
 	if err == nil {
 		err = e.remove(ctx, mg)
 	}
@@ -50,21 +50,21 @@ func unreachable(err error) bool {
 	return r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady || r == v1alpha1.ReasonServerChanged
 }
 
-// connectDeleted sets the server for the deletion. If the provider config is not usable, it uses
+// connectForDelete sets the server for the deletion. If the provider config is not usable, it uses
 // the key of the Bootstrap. It reports whether the config or its Bootstrap is deleted.
-func (e *external) connectDeleted(ctx context.Context) (configDeleted bool, err error) {
+func (e *external) connectForDelete(ctx context.Context) (configDeleted bool, err error) {
 	if e.unusable == nil {
 		return e.server.Deleting(), nil
 	}
-	kept, err := e.oncall.ServerOf(ctx, e.cred)
+	fallback, err := e.oncall.ServerOf(ctx, e.cred)
 	if err != nil {
 		return false, err
 	}
 	configDeleted = connect.IsMissingServer(e.unusable) || (e.server != nil && e.server.Deleting())
-	if kept == nil {
+	if fallback == nil {
 		return configDeleted, e.unusable
 	}
-	e.server, e.unusable = kept, nil
+	e.server, e.unusable = fallback, nil
 	return configDeleted, nil
 }
 
@@ -105,7 +105,7 @@ func (e *external) remove(ctx context.Context, mg *v1alpha1.Team) error {
 func (e *external) deleteTeam(ctx context.Context, mg *v1alpha1.Team, t *terdut.Team) error {
 	err := e.server.Client.DeleteTeam(ctx, t.ID)
 	if terdut.IsConflict(err) && e.facts.account != nil {
-		used, lerr := e.used(ctx, mg)
+		used, lerr := e.hasChildren(ctx, mg)
 		if lerr != nil {
 			return lerr
 		}
@@ -126,8 +126,8 @@ func (e *external) deleteTeam(ctx context.Context, mg *v1alpha1.Team, t *terdut.
 	return nil
 }
 
-// used reports whether other objects refer to the Team.
-func (e *external) used(ctx context.Context, mg *v1alpha1.Team) (bool, error) {
+// hasChildren reports whether other objects refer to the Team.
+func (e *external) hasChildren(ctx context.Context, mg *v1alpha1.Team) (bool, error) {
 	for _, l := range []resource.ManagedList{&v1alpha1.EscalationPolicyList{}, &v1alpha1.DeadmanSwitchList{}, &v1alpha1.IntegrationList{}} {
 		if err := e.kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
 			return false, fmt.Errorf("cannot list the objects of the Team: %w", err)

@@ -16,7 +16,7 @@ import (
 
 // facts are the state of the server that a Team depends on.
 type facts struct {
-	// teams with the id or a name of this one.
+	// teams are the candidates: those with the id, the previous name or the new name of the Team.
 	teams []terdut.Team
 	// holders are the other Team objects that manage these teams, by id of the team. They are only
 	// read while this object has no team.

@@ -123,8 +123,8 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 	api := &ownedAPI{API: bao, server: cfg.Server, mark: mark{controlPlane: c.controlPlane, holder: string(mg.GetUID())}}
 	switch {
 	case meta.WasDeleted(mg):
-		// The owner may not exist any more. The UID of the holder is sufficient to delete the
-		// object.
+		// The owning composite may be gone. The managed resource's UID is enough to prove
+		// ownership.
 		api.mode = modeDelete
 	case setup.OnlyObserves(mg):
 		api.mode = modeObserve
@@ -136,21 +136,21 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		api.mode = modeManage
 		api.mark.ownerUID, api.mark.namespace, api.mark.name = string(id.UID), id.Namespace, id.Name
 	}
-	renamed := c.setExternalName(ctx, mg, api)
-	if renamed != nil && connect.ReasonOf(renamed, "") != v1alpha1.ReasonExternalNameChanged {
-		return nil, renamed
+	renameErr := c.setExternalName(ctx, mg, api)
+	if renameErr != nil && connect.ReasonOf(renameErr, "") != v1alpha1.ReasonExternalNameChanged {
+		return nil, renameErr
 	}
 
 	setupFn := func(context.Context, client.Client, xpresource.Managed) (upjetterraform.Setup, error) {
 		return upjetterraform.Setup{FrameworkProvider: terraform.New(api)}, nil
 	}
 	// The new store has no state of earlier reconciles, so upjet reads the server.
-	up, err := upjet.NewTerraformPluginFrameworkConnector(c.kube, setupFn, c.resource, upjet.NewOperationStore(c.log),
+	upjetClient, err := upjet.NewTerraformPluginFrameworkConnector(c.kube, setupFn, c.resource, upjet.NewOperationStore(c.log),
 		upjet.WithTerraformPluginFrameworkLogger(c.log),
 		upjet.WithTerraformPluginFrameworkManagementPolicies(c.policies),
 	).Connect(ctx, mg)
 	if err != nil {
 		return nil, err
 	}
-	return &external[T]{connector: c, upjet: up, api: api, renamed: renamed}, nil
+	return &external[T]{connector: c, upjet: upjetClient, api: api, renameErr: renameErr}, nil
 }

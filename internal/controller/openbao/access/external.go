@@ -22,15 +22,15 @@ type external[T Object] struct {
 
 	upjet managed.ExternalClient
 	api   *ownedAPI
-	// renamed is the error if a user has changed the external name.
-	renamed error
+	// renameErr is the error if a user has changed the external name.
+	renameErr error
 }
 
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		return e.observeDeleted(ctx, mg)
 	}
-	o, err := managed.ExternalObservation{}, e.renamed
+	o, err := managed.ExternalObservation{}, e.renameErr
 	if err == nil {
 		o, err = e.observe(ctx, mg)
 	}
@@ -90,7 +90,8 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 		return managed.ExternalObservation{}, nil
 	}
 	o, err := e.observe(ctx, mg)
-	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || openbao.IsPermissionDenied(err) && neverCreated(mg) {
+	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || (openbao.IsPermissionDenied(err) && neverCreated(mg)) {
+		// The policy or role cannot exist, so there is nothing to delete.
 		return managed.ExternalObservation{}, nil
 	}
 	return o, err

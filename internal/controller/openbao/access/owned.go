@@ -19,8 +19,8 @@ import (
 // role. No policy has the name of a mark, so it grants nothing.
 const markPrefix = "terdut-owner:"
 
-// A mark is the owner of a policy or role. OpenBao converts token policies to lower case, and all
-// fields are in lower case.
+// A mark identifies the owner of a policy or role: a claim, a composite or a managed resource. All
+// fields are in lower case, because OpenBao converts token policies to lower case.
 type mark struct {
 	controlPlane, ownerUID string
 	// holder is the UID of the managed resource that acts for the owner.
@@ -98,9 +98,9 @@ type ownedAPI struct {
 	outdated bool
 }
 
-// keep stores an error in o.err, and returns it. Terraform does not report that an object does not
-// exist, so that is not stored.
-func (o *ownedAPI) keep(err error) error {
+// recordError stores an error in o.err, and returns it. It does not store NotFound, which is not a
+// failure for Terraform.
+func (o *ownedAPI) recordError(err error) error {
 	o.err = err
 	if openbao.IsNotFound(err) {
 		o.err = nil
@@ -112,7 +112,7 @@ func (o *ownedAPI) keep(err error) error {
 func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openbao.Settings, error) {
 	s, err := o.API.ReadObject(ctx, object)
 	if err != nil {
-		return nil, o.keep(err)
+		return nil, o.recordError(err)
 	}
 	switch m := removeMark(object.Kind, s); o.mode {
 	case modeObserve:
@@ -126,7 +126,7 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 			err = connect.WithReason(errors.New(o.conflict(m, object.Path())), v1alpha1.ReasonConflict)
 		}
 	}
-	return s, o.keep(err)
+	return s, o.recordError(err)
 }
 
 // WriteObject implements terraform.API. It adds the mark to the settings.
@@ -136,16 +136,16 @@ func (o *ownedAPI) WriteObject(ctx context.Context, object openbao.Object, s ope
 		removeMark(object.Kind, s)
 		s["token_policies"] = append(s.List("token_policies"), o.mark.String())
 	case strings.HasPrefix(object.Name, markPrefix):
-		return o.keep(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix})
+		return o.recordError(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix})
 	case strings.HasPrefix(strings.TrimSpace(s.Text("policy")), "{"):
-		return o.keep(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"})
+		return o.recordError(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"})
 	default:
 		s["policy"] = "# " + o.mark.String() + "\n" + s.Text("policy")
 	}
 	if _, err := o.ReadObject(ctx, object); err != nil && !openbao.IsNotFound(err) {
 		return err
 	}
-	return o.keep(o.API.WriteObject(ctx, object, s))
+	return o.recordError(o.API.WriteObject(ctx, object, s))
 }
 
 // DeleteObject implements terraform.API. If an auth method is not mounted, its roles do not exist.
@@ -157,7 +157,7 @@ func (o *ownedAPI) DeleteObject(ctx context.Context, object openbao.Object) erro
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		err = nil
 	}
-	return o.keep(err)
+	return o.recordError(err)
 }
 
 // canAdopt reports whether the managed resource can replace the mark m. It can replace marks of its

@@ -9,8 +9,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// act writes the changes of a plan, and returns the new KV secret. After an interruption, the next
-// reconcile continues.
+// act applies a plan and returns the new KV secret. It writes the ownership mark to the custom
+// metadata, then the data, then the tags (custom metadata) that describe that data. After an
+// interruption, the next reconcile continues.
 func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, error) {
 	if p.metadata != nil {
 		if err := e.client.WriteMetadata(ctx, e.mount, e.path, *p.metadata); err != nil {
@@ -27,11 +28,11 @@ func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, 
 			return kvSecret{}, err
 		}
 	}
-	r, err := e.read(ctx)
+	secret, err := e.read(ctx)
 	if err == nil && p.data != nil {
-		err = e.changeTags(ctx, owner, r.metadata, p.tags)
+		err = e.changeTags(ctx, owner, secret.metadata, p.tags)
 	}
-	return r, err
+	return secret, err
 }
 
 // verifyMark verifies that the KV secret still has the mark of the owner, and the version that was
@@ -66,9 +67,9 @@ func (e *external) changeTags(ctx context.Context, owner identity, m *openbao.Me
 	return nil
 }
 
-// cancelRotation removes tagRotating if another client has changed the KV secret. Otherwise, the next
-// reconcile could mistake the version of that client for the result of the rotation. If the tag is
-// from an earlier plan, it remains, because that plan may have written the version.
+// cancelRotation removes tagRotating if another client has changed the KV secret. Otherwise, the
+// next reconcile could mistake the version of that client for the result of the rotation. If the
+// tag is from an earlier plan, it remains, because that plan may have written the version.
 func (e *external) cancelRotation(ctx context.Context, owner identity, p *plan, cause error) {
 	if p.rotation == "" || p.metadata == nil || ReasonOf(cause) != v1alpha1.ReasonCASMismatch {
 		return

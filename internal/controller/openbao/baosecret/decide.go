@@ -12,8 +12,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// A plan has the changes of a KV secret, in the order in which they are written. If there is a
-// reason, nothing is written.
+// A plan has the changes of a KV secret, in the order in which they are written. Tags are entries
+// of its custom metadata. If reason is set, the plan is blocked and nothing is written.
 type plan struct {
 	reason  xpv2.ConditionReason
 	message string
@@ -33,14 +33,14 @@ func (p *plan) empty() bool { return p.metadata == nil && p.data == nil }
 
 // decide compares the KV secret with the spec. It has no side effects.
 func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name string) *plan {
-	params, r := mg.Spec.ForProvider, f.kvSecret
-	// The permission to recreate a missing KV secret is still valid after the new KV secret was
-	// marked.
-	recreate := canRecreate(r.metadata, name, f.owner, cfg.Server) || r.version() == 0 && canRecreate(nil, name, f.owner, cfg.Server)
-	loss := lost(mg, r)
+	params, secret := mg.Spec.ForProvider, f.kvSecret
+	// An adoption that allows recreating a missing KV secret stays valid until data is written,
+	// even if an interrupted reconcile has already written the ownership tags.
+	recreate := canRecreate(secret.metadata, name, f.owner, cfg.Server) || (secret.version() == 0 && canRecreate(nil, name, f.owner, cfg.Server))
+	loss := describeLoss(mg, secret)
 	switch {
-	case ownershipOf(r.metadata, name, f.owner, cfg.Server) == conflicting:
-		return &plan{reason: v1alpha1.ReasonConflict, message: f.owner.conflict(r.metadata, name)}
+	case ownershipOf(secret.metadata, name, f.owner, cfg.Server) == conflicting:
+		return &plan{reason: v1alpha1.ReasonConflict, message: f.owner.conflict(secret.metadata, name)}
 	case loss != "" && !recreate:
 		return &plan{reason: v1alpha1.ReasonDataLost,
 			message: fmt.Sprintf("KV secret %q %s: restore it, or ask an administrator to allow a new KV secret with recreate "+
@@ -52,39 +52,39 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 		return &plan{reason: v1alpha1.ReasonSourceNotReady, message: f.sourceError.Error()}
 	}
 
-	rot := rotate(params, r, f.owner, f.rotated)
-	data, changed, err := desired(values{
-		items: params.Data, current: r.data, sources: f.sources, lost: lostKeys(params.Data, r), rotate: rot.values, recreate: recreate,
+	rot := rotate(params, secret, f.owner, f.rotated)
+	data, dataChanged, err := desired(values{
+		items: params.Data, current: secret.data, sources: f.sources, lost: lostKeys(params.Data, secret), rotate: rot.values, recreate: recreate,
 	})
 	if err != nil {
 		return &plan{reason: connect.ReasonOf(err, v1alpha1.ReasonTemplateFailed), message: err.Error()}
 	}
-	p := &plan{version: r.version(), tags: rot.after}
+	p := &plan{version: secret.version(), tags: rot.after}
 	p.tags[tagGenerated] = generatedKeys(params.Data, data)
-	before := f.owner.tags()
-	before[tagRetained] = ""
-	maps.Copy(before, rot.before)
-	if changed {
+	tagsBeforeData := f.owner.tags()
+	tagsBeforeData[tagRetained] = "" // An empty value removes the tag.
+	maps.Copy(tagsBeforeData, rot.before)
+	if dataChanged {
 		p.data, p.rotation = data, rot.before[tagRotating]
 	} else {
 		if rot.values {
-			// The spec has no generated values.
-			before[tagRotating], p.tags[tagRotated] = "", newRotation(params.Rotation, p.version).String()
+			// The spec has no generated values, so the rotation is complete without a new version.
+			tagsBeforeData[tagRotating], p.tags[tagRotated] = "", newRotation(params.Rotation, p.version).String()
 		}
-		maps.Copy(before, p.tags)
+		maps.Copy(tagsBeforeData, p.tags)
 	}
-	p.metadata = metadataWrite(r.metadata, before, params.MaxVersions)
+	p.metadata = metadataWrite(secret.metadata, tagsBeforeData, params.MaxVersions)
 	return p
 }
 
-// lost describes data that existed before, or returns "".
-func lost(mg *v1alpha1.BaoSecret, r kvSecret) string {
+// describeLoss returns how the data of the KV secret was lost, or "" if it was not.
+func describeLoss(mg *v1alpha1.BaoSecret, secret kvSecret) string {
 	switch {
-	case r.metadata == nil && wasCreated(mg):
+	case secret.metadata == nil && wasCreated(mg):
 		return "does not exist any more"
-	case r.metadata != nil && r.version() == 0 && wasCreated(mg):
+	case secret.metadata != nil && secret.version() == 0 && wasCreated(mg):
 		return "has no versions any more"
-	case r.version() > 0 && r.data == nil:
+	case secret.version() > 0 && secret.data == nil:
 		return "has a deleted or destroyed current version"
 	}
 	return ""

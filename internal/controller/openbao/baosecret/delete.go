@@ -44,7 +44,7 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (
 		setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, v1alpha1.ReasonInUse, message))
 		return upToDate, nil
 	}
-	m, err := e.held(ctx, mg)
+	m, err := e.heldMetadata(ctx, mg)
 	if err != nil {
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
@@ -54,14 +54,15 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (
 	return upToDate, nil
 }
 
-// Delete deletes the KV secret with all versions, after it has checked the users and the owner again.
+// Delete deletes the KV secret with all versions, after it has checked the users and the owner
+// again.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalDelete, error) {
 	if users, err := e.users(ctx, mg); err != nil || len(users) > 0 {
 		return managed.ExternalDelete{}, err
 	}
 	defer e.lock()()
 
-	m, err := e.held(ctx, mg)
+	m, err := e.heldMetadata(ctx, mg)
 	if err == nil && m != nil {
 		err = e.client.DeleteMetadata(ctx, e.mount, e.path)
 	}
@@ -71,8 +72,8 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.
 	return managed.ExternalDelete{}, nil
 }
 
-// held returns the metadata of the KV secret if this object holds it, and otherwise nil.
-func (e *external) held(ctx context.Context, mg *v1alpha1.BaoSecret) (*openbao.Metadata, error) {
+// heldMetadata returns the metadata if it names this BaoSecret and control plane, or else nil.
+func (e *external) heldMetadata(ctx context.Context, mg *v1alpha1.BaoSecret) (*openbao.Metadata, error) {
 	m, err := e.client.ReadMetadata(ctx, e.mount, e.path)
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		return nil, nil
@@ -87,7 +88,7 @@ func (e *external) held(ctx context.Context, mg *v1alpha1.BaoSecret) (*openbao.M
 // not depend on a server that it does not need.
 func (e *external) retain(ctx context.Context, mg *v1alpha1.BaoSecret) {
 	defer e.lock()()
-	m, err := e.held(ctx, mg)
+	m, err := e.heldMetadata(ctx, mg)
 	if err != nil || m == nil {
 		return
 	}

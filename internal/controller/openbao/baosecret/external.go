@@ -45,8 +45,9 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 		return upToDate, nil
 	}
 	p := decide(mg, f, e.cfg, e.name)
-	if p.reason == "" && (p.version == 0 || !p.empty()) {
-		switch err := e.checkUsers(ctx, mg); {
+	willWrite := p.reason == "" && (p.version == 0 || !p.empty())
+	if willWrite {
+		switch err := e.checkRestoredCopy(ctx, mg); {
 		case connect.ReasonOf(err, "") == v1alpha1.ReasonRestoredCopy:
 			p = &plan{reason: v1alpha1.ReasonRestoredCopy, message: err.Error()}
 		case err != nil:
@@ -63,10 +64,10 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: p.empty()}, nil
 }
 
-// checkUsers fails with ReasonRestoredCopy if the KV secret has the password of a database on a
-// server that another cluster with the same identity uses. A restored copy of a cluster must not
-// change the passwords of the original.
-func (e *external) checkUsers(ctx context.Context, mg *v1alpha1.BaoSecret) error {
+// checkRestoredCopy fails with ReasonRestoredCopy if the KV secret has the password of a database
+// on a server that another cluster with the same identity uses. A restored copy of a cluster must
+// not change the passwords of the original.
+func (e *external) checkRestoredCopy(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	users, err := e.users(ctx, mg)
 	if err != nil {
 		return err
@@ -121,8 +122,8 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	return err
 }
 
-// lock locks the KV secret, and returns the function that unlocks it. Tenants can use the same path
-// on a server of their own. If that server never answers, only its own KV secrets must wait.
+// lock locks the KV secret, and returns the function that unlocks it. The key includes the address,
+// so that an unresponsive server does not block the same path on other servers.
 func (e *external) lock() (unlock func()) {
 	return e.locks.lock(e.cfg.Server.Address + "/" + e.name)
 }

@@ -31,12 +31,14 @@ const (
 	managedBy = "provider-terdut"
 )
 
-// An identity is the owner of a KV secret.
+// An identity is the owner of a KV secret: a claim, a composite, or a standalone BaoSecret. The
+// provider stores it in the custom metadata.
 type identity struct {
 	controlPlane string
 	ownerUID     string
 	// owner is namespace/name.
-	owner  string
+	owner string
+	// holder is the UID of the BaoSecret that acts for the owner.
 	holder string
 	// retainedSince is the creation time of the namespace, if the provider config allows the owner
 	// to adopt the KV secret that a previous owner of the same name retained. An older KV secret
@@ -62,7 +64,8 @@ func (i identity) canAdoptRetained(m *openbao.Metadata) bool {
 	if i.retainedSince.IsZero() || t[tagManagedBy] != managedBy || t[tagRetained] == "" || m.Created.Before(i.retainedSince) {
 		return false
 	}
-	return t[tagControlPlane] == i.controlPlane && t[tagOwner] == i.owner && (t[tagHolder] == t[tagOwnerUID]) == (i.holder == i.ownerUID)
+	wasStandalone, isStandalone := t[tagHolder] == t[tagOwnerUID], i.holder == i.ownerUID
+	return t[tagControlPlane] == i.controlPlane && t[tagOwner] == i.owner && wasStandalone == isStandalone
 }
 
 type ownership int
@@ -72,8 +75,8 @@ const (
 	absent ownership = iota
 	// owned: the KV secret belongs to the identity.
 	owned
-	// adoptable: the KV secret belongs to another owner, and an administrator allows the identity to
-	// adopt it.
+	// adoptable: the KV secret belongs to another owner, and an administrator allows the identity
+	// to adopt it.
 	adoptable
 	// conflicting: the KV secret belongs to another owner, or is not managed by this provider.
 	conflicting
@@ -87,12 +90,11 @@ func ownershipOf(m *openbao.Metadata, name string, id identity, s v1alpha1.Serve
 	}
 	t, from := m.CustomMetadata, recordedUID(m)
 	moved := func(c commonv1alpha1.ControlPlaneAdoption) bool { return c.From == t[tagControlPlane] }
+	ownerMigrated := from != commonv1alpha1.AdoptionFromUnregistered && t[tagOwner] == id.owner && slices.ContainsFunc(s.ControlPlanes, moved)
 	switch {
 	case id.owns(m):
 		return owned
-	case from != commonv1alpha1.AdoptionFromUnregistered && t[tagOwner] == id.owner && slices.ContainsFunc(s.ControlPlanes, moved),
-		id.canAdoptRetained(m),
-		adoption(m, name, id, s) != nil:
+	case ownerMigrated, id.canAdoptRetained(m), adoption(m, name, id, s) != nil:
 		return adoptable
 	}
 	return conflicting
@@ -114,7 +116,7 @@ func canRecreate(m *openbao.Metadata, name string, id identity, s v1alpha1.Serve
 	return a != nil && a.Recreate
 }
 
-// recordedUID returns the UID of the owner in the metadata, as the field from of an adoption.
+// recordedUID returns the UID of the owner in the metadata, or AdoptionFromUnregistered.
 func recordedUID(m *openbao.Metadata) string {
 	if m == nil || m.CustomMetadata[tagManagedBy] != managedBy {
 		return commonv1alpha1.AdoptionFromUnregistered
@@ -137,8 +139,8 @@ func holds(mg *v1alpha1.BaoSecret, m *openbao.Metadata) bool {
 	return m.CustomMetadata[tagManagedBy] == managedBy && m.CustomMetadata[tagHolder] == string(mg.GetUID())
 }
 
-// newOwner reports whether the KV secret had an owner with another name, or none.
-func newOwner(m *openbao.Metadata, id identity) bool {
+// ownerChanged reports whether the KV secret had an owner with another name, or none.
+func ownerChanged(m *openbao.Metadata, id identity) bool {
 	from := recordedUID(m)
 	return from == commonv1alpha1.AdoptionFromUnregistered || from != id.ownerUID && m.CustomMetadata[tagOwner] != id.owner
 }

@@ -48,8 +48,9 @@ type rotationPlan struct {
 	before, after map[string]string
 }
 
-// rotate decides whether the generated values are replaced. The argument rotated is from the facts.
-func rotate(p v1alpha1.BaoSecretParameters, r kvSecret, owner identity, rotated bool) rotationPlan {
+// rotate decides whether the generated values are replaced. alreadyWritten is true if an
+// interrupted rotation has written the new values.
+func rotate(p v1alpha1.BaoSecretParameters, r kvSecret, owner identity, alreadyWritten bool) rotationPlan {
 	plan := rotationPlan{before: map[string]string{}, after: map[string]string{}}
 	if p.Rotation == nil || p.Rotation.Trigger == "" && p.Rotation.ScheduledTime == nil {
 		return plan
@@ -58,10 +59,10 @@ func rotate(p v1alpha1.BaoSecretParameters, r kvSecret, owner identity, rotated 
 	switch {
 	case ok && last.fulfils(p.Rotation):
 		plan.before[tagRotating] = ""
-	case r.version() == 0 || newOwner(r.metadata, owner):
+	case r.version() == 0 || ownerChanged(r.metadata, owner):
 		// New values, and the values of an adopted KV secret, are not rotated.
 		plan.before[tagRotating], plan.before[tagRotated] = "", newRotation(p.Rotation, max(r.version(), 1)).String()
-	case rotated:
+	case alreadyWritten:
 		plan.after[tagRotating], plan.after[tagRotated] = "", r.metadata.CustomMetadata[tagRotating]
 	default:
 		next := newRotation(p.Rotation, r.version()+1).String()

@@ -60,7 +60,7 @@ func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecret
 	}
 	if last, ok := rotationOf(r.metadata, tagRotated); ok && r.version() >= last.Version {
 		o.RotationTrigger, o.RotationScheduledTime = last.Trigger, last.ScheduledTime
-		// The first version is not a rotation. The server removes old versions.
+		// Version 1 is not a rotation. If the server has pruned the version, keep the known time.
 		if v, ok := r.metadata.Versions[last.Version]; ok && last.Version > 1 {
 			o.RotatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 		} else if previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime) {

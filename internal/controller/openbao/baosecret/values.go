@@ -81,7 +81,7 @@ func (v values) generated(i v1alpha1.DataItem) (string, error) {
 	current, _ := v.text(i.Key)
 	_, exists := v.current[i.Key]
 	switch {
-	case v.rotate:
+	case v.rotate: // Always generate a new value.
 	case current != "":
 		return current, nil
 	case (exists || slices.Contains(v.lost, i.Key)) && !v.recreate:
@@ -97,7 +97,7 @@ func (v values) generated(i v1alpha1.DataItem) (string, error) {
 }
 
 // generatedKeys returns the value of tagGenerated. It has hashes, because the names of the keys can
-// be longer than custom metadata.
+// exceed the size limit of custom metadata.
 func generatedKeys(items []v1alpha1.DataItem, data map[string]json.RawMessage) string {
 	var hashes []string
 	for _, i := range items {
