@@ -55,7 +55,7 @@ import (
 const (
 	// leaderElectionID is the name of the lease that the leader holds.
 	leaderElectionID = "provider-terdut.terdut.ryuvia.com"
-	// A leader that cannot renew its lease in time ends. These times, which other Crossplane
+	// A leader that cannot renew its lease in time exits. These values, which other Crossplane
 	// providers use too, tolerate a busy API server.
 	leaseDuration = 60 * time.Second
 	renewDeadline = 50 * time.Second
@@ -151,20 +151,20 @@ func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create client: %w", err)
 	}
-	watched, without, err := permissions(ctx, kube, c.WatchNamespaces)
+	watched, denied, err := permissions(ctx, kube, c.WatchNamespaces)
 	if err != nil {
 		return nil, err
 	}
-	if len(without) > 0 {
-		log.Info("Ignoring namespaces without permissions", "namespaces", without)
+	if len(denied) > 0 {
+		log.Info("Ignoring namespaces without permissions", "namespaces", denied)
 		watched = append(watched, c.PodNamespace) // An empty list would mean all namespaces.
 	}
 	lease, err := c.lease(cfg)
 	if err != nil {
 		return nil, err
 	}
-	cached := cacheOptions(c.PodNamespace, watched...)
-	cached.SyncPeriod = &c.Sync
+	cacheOpts := cacheOptions(c.PodNamespace, watched...)
+	cacheOpts.SyncPeriod = &c.Sync
 	o := ctrl.Options{
 		Scheme:                        s,
 		LeaderElection:                c.LeaderElection,
@@ -178,7 +178,7 @@ func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger)
 
 		Metrics:                m,
 		HealthProbeBindAddress: c.HealthAddress,
-		Cache:                  cached,
+		Cache:                  cacheOpts,
 		// The cache never has the data of Secrets.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		NewClient: func(cfg *rest.Config, o client.Options) (client.Client, error) {
@@ -193,8 +193,8 @@ func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create manager: %w", err)
 	}
-	if len(without) > 0 {
-		if err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error { return awaitPermissions(ctx, kube, permissionsInterval, without) })); err != nil {
+	if len(denied) > 0 {
+		if err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error { return awaitPermissions(ctx, kube, permissionsInterval, denied) })); err != nil {
 			return nil, fmt.Errorf("cannot watch for permissions: %w", err)
 		}
 	}

@@ -16,7 +16,7 @@ const permissionsInterval = 30 * time.Second
 
 // permissions splits namespaces into those in which the provider has its permissions and the
 // others. The cache must not watch the others: it would never sync, and no controller would start.
-func permissions(ctx context.Context, kube client.Writer, namespaces []string) (with, without []string, err error) {
+func permissions(ctx context.Context, kube client.Writer, namespaces []string) (allowed, denied []string, err error) {
 	for _, n := range namespaces {
 		// All permissions in a namespace come from one role, so one of them is enough to check.
 		r := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
@@ -26,17 +26,17 @@ func permissions(ctx context.Context, kube client.Writer, namespaces []string) (
 			return nil, nil, fmt.Errorf("cannot check permissions in namespace %q: %w", n, err)
 		}
 		if r.Status.Allowed {
-			with = append(with, n)
+			allowed = append(allowed, n)
 		} else {
-			without = append(without, n)
+			denied = append(denied, n)
 		}
 	}
-	return with, without, nil
+	return allowed, denied, nil
 }
 
 // awaitPermissions returns an error when the provider gets permissions in one of the namespaces.
-// The provider then ends, and watches the namespace after its restart.
-func awaitPermissions(ctx context.Context, kube client.Writer, interval time.Duration, without []string) error {
+// The provider then exits, and watches the namespace after its restart.
+func awaitPermissions(ctx context.Context, kube client.Writer, interval time.Duration, denied []string) error {
 	t := time.NewTicker(interval)
 	defer t.Stop()
 	for {
@@ -46,8 +46,8 @@ func awaitPermissions(ctx context.Context, kube client.Writer, interval time.Dur
 		case <-t.C:
 		}
 		// After an error, the next tick checks again.
-		if with, _, err := permissions(ctx, kube, without); err == nil && len(with) > 0 {
-			return fmt.Errorf("new permissions in namespaces %s: the provider must restart", strings.Join(with, ", "))
+		if allowed, _, err := permissions(ctx, kube, denied); err == nil && len(allowed) > 0 {
+			return fmt.Errorf("new permissions in namespaces %s: the provider must restart", strings.Join(allowed, ", "))
 		}
 	}
 }

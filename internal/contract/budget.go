@@ -1,8 +1,10 @@
 package contract
 
+// This file limits the cost of one evaluation, because users write both the rules and the data.
+
 // readableValues returns the values that the rules need, except those above MaxValueBytes. It
 // reports whether their total size exceeds MaxTotalBytes. Each exceeded limit adds a violation.
-func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) (readable map[string][]byte, over bool) {
+func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) (readable map[string][]byte, overBudget bool) {
 	readable = map[string][]byte{}
 	total := 0
 	read := func(key string) {
@@ -22,7 +24,7 @@ func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) 
 	}
 	for _, r := range rules {
 		read(r.Name)
-		if key := privateKey(r.Rule); key != "" {
+		if key := privateKeyName(r.Rule); key != "" {
 			read(key)
 		}
 	}

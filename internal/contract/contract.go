@@ -138,8 +138,8 @@ func Evaluate(rules []Rule, data map[string][]byte, now time.Time) Result {
 		return f.result()
 	}
 
-	readable, over := f.readableValues(compiled, data)
-	patterns := !over && f.patternsWithinBudget(compiled, readable)
+	readable, overBudget := f.readableValues(compiled, data)
+	matchPatterns := !overBudget && f.patternsWithinBudget(compiled, readable)
 	for _, r := range compiled {
 		if _, ok := data[r.Name]; !ok {
 			if r.IsRequired() {
@@ -147,19 +147,19 @@ func Evaluate(rules []Rule, data map[string][]byte, now time.Time) Result {
 			}
 			continue
 		}
-		if value, ok := readable[r.Name]; ok && !over {
-			f.value(r, value, patterns)
+		if value, ok := readable[r.Name]; ok && !overBudget {
+			f.checkValue(r, value, matchPatterns)
 			if r.Format == FormatTLS {
-				f.tls(r.Rule, value, readable, data, now)
+				f.checkTLS(r.Rule, value, readable, data, now)
 			}
 		}
 	}
 	return f.result()
 }
 
-// value checks one value by itself. If the value must not be empty but is, the other rules would
-// only repeat that.
-func (f *findings) value(r compiledRule, value []byte, patterns bool) {
+// checkValue applies a rule to its value. If a value must not be empty but is, it reports only
+// that.
+func (f *findings) checkValue(r compiledRule, value []byte, matchPatterns bool) {
 	if len(value) == 0 && nonEmpty(r.Rule) {
 		f.violation(r.Name, RuleNonEmpty, ReasonEmptyValue)
 		return
@@ -170,17 +170,18 @@ func (f *findings) value(r compiledRule, value []byte, patterns bool) {
 	if r.MaxLength != nil && int64(len(value)) > int64(*r.MaxLength) {
 		f.violation(r.Name, RuleMaxLength, ReasonTooLong)
 	}
-	if r.pattern != nil && patterns && !r.pattern.Match(value) {
+	if r.pattern != nil && matchPatterns && !r.pattern.Match(value) {
 		f.violation(r.Name, RulePattern, ReasonPatternMismatch)
 	}
 	if reason := checkFormat(r.Format, value); reason != ReasonNone {
 		f.violation(r.Name, RuleFormat, reason)
 	}
 	if r.PlainText {
-		f.plainText(r.Rule, value)
+		f.checkPlainText(r.Rule, value)
 	}
 }
 
+// findings collects the results of the checks of one evaluation.
 type findings struct {
 	specInvalid  bool
 	violations   []Violation
@@ -197,8 +198,8 @@ func (f *findings) warning(key string, rule string, reason Reason) {
 	f.warnings = append(f.warnings, Violation{Key: key, Rule: rule, Reason: reason})
 }
 
-// spec adds a violation of the contract itself.
-func (f *findings) spec(key string, rule string, reason Reason) {
+// specViolation adds a violation of the contract itself.
+func (f *findings) specViolation(key string, rule string, reason Reason) {
 	f.specInvalid = true
 	f.violation(key, rule, reason)
 }
@@ -220,10 +221,10 @@ func (f *findings) result() Result {
 	}
 
 	r.MissingCount, r.ViolationCount, r.WarningCount = len(r.Missing), len(r.Violations), len(r.Warnings)
-	bound(&r.Missing, &r.Truncated)
-	bound(&r.Violations, &r.Truncated)
-	bound(&r.Warnings, &r.Truncated)
-	bound(&r.Certificates, &r.Truncated)
+	truncate(&r.Missing, &r.Truncated)
+	truncate(&r.Violations, &r.Truncated)
+	truncate(&r.Warnings, &r.Truncated)
+	truncate(&r.Certificates, &r.Truncated)
 	return r
 }
 
@@ -236,7 +237,7 @@ func sorted(v []Violation) []Violation {
 	return slices.Compact(v)
 }
 
-func bound[T any](list *[]T, truncated *bool) {
+func truncate[T any](list *[]T, truncated *bool) {
 	if len(*list) > MaxFindings {
 		*list = slices.Clip((*list)[:MaxFindings])
 		*truncated = true

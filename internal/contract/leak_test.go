@@ -120,7 +120,7 @@ func assertSafe(t *testing.T, r Result, rules []Rule) {
 		if ValidKey(rule.Name) {
 			allowed[rule.Name] = true
 		}
-		if key := privateKey(rule); ValidKey(key) {
+		if key := privateKeyName(rule); ValidKey(key) {
 			allowed[key] = true
 		}
 	}

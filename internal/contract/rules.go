@@ -77,7 +77,7 @@ func RuleTypes(rules []Rule) []string {
 func compile(rules []Rule) ([]compiledRule, *findings) {
 	f := &findings{}
 	if len(rules) == 0 || len(rules) > MaxRules {
-		f.spec("", RuleRequiredKeys, ReasonInvalidSpec)
+		f.specViolation("", RuleRequiredKeys, ReasonInvalidSpec)
 		return nil, f
 	}
 
@@ -94,13 +94,14 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		key := r.Name
 		if !ValidKey(key) {
 			key = "requiredKeys[" + strconv.Itoa(i) + "]"
-			f.spec(key, RuleName, ReasonInvalidSpec)
+			f.specViolation(key, RuleName, ReasonInvalidSpec)
 		} else if names[key] > 1 {
-			f.spec(key, RuleName, ReasonInvalidSpec)
+			f.specViolation(key, RuleName, ReasonInvalidSpec)
 		}
-		// Names are unique, so at least one of the rules with the same variable has an EnvName.
+		// Two rules can share a variable only through an EnvName, so the duplicate is reported
+		// there.
 		if r.EnvName != "" && (!PortableVariable(r.EnvName) || variables[r.EnvName] > 1) {
-			f.spec(key, RuleEnvName, ReasonInvalidSpec)
+			f.specViolation(key, RuleEnvName, ReasonInvalidSpec)
 		}
 		checkLengths(f, key, r)
 		checkFormatRule(f, key, r)
@@ -108,7 +109,7 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		if r.Pattern != "" {
 			size, ok := programSize(r.Pattern)
 			if !ok {
-				f.spec(key, RulePattern, ReasonInvalidPattern)
+				f.specViolation(key, RulePattern, ReasonInvalidPattern)
 			}
 			c.size = size
 			work += size * patternOverhead
@@ -116,7 +117,7 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		compiled = append(compiled, c)
 	}
 	if work > MaxPatternWork {
-		f.spec("", RulePattern, ReasonEvaluationBudgetExceeded)
+		f.specViolation("", RulePattern, ReasonEvaluationBudgetExceeded)
 	}
 	if f.specInvalid {
 		return nil, f
@@ -128,7 +129,7 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		}
 		p, err := regexp.Compile(r.Pattern)
 		if err != nil {
-			f.spec(r.Name, RulePattern, ReasonInvalidPattern)
+			f.specViolation(r.Name, RulePattern, ReasonInvalidPattern)
 			continue
 		}
 		compiled[i].pattern = p
@@ -138,13 +139,13 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 
 func checkLengths(f *findings, key string, r Rule) {
 	if r.MinLength != nil && *r.MinLength < 0 {
-		f.spec(key, RuleMinLength, ReasonInvalidSpec)
+		f.specViolation(key, RuleMinLength, ReasonInvalidSpec)
 	}
 	if r.MaxLength != nil && *r.MaxLength < 0 {
-		f.spec(key, RuleMaxLength, ReasonInvalidSpec)
+		f.specViolation(key, RuleMaxLength, ReasonInvalidSpec)
 	}
 	if r.MinLength != nil && r.MaxLength != nil && *r.MinLength > *r.MaxLength {
-		f.spec(key, RuleMinLength, ReasonInvalidSpec)
+		f.specViolation(key, RuleMinLength, ReasonInvalidSpec)
 	}
 }
 
@@ -152,10 +153,10 @@ func checkFormatRule(f *findings, key string, r Rule) {
 	switch r.Format {
 	case "", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS:
 	default:
-		f.spec(key, RuleFormat, ReasonInvalidSpec)
+		f.specViolation(key, RuleFormat, ReasonInvalidSpec)
 	}
 	if r.TLS != nil && (r.Format != FormatTLS || !validTLS(r.TLS, r.Name)) {
-		f.spec(key, RuleTLS, ReasonInvalidSpec)
+		f.specViolation(key, RuleTLS, ReasonInvalidSpec)
 	}
 }
 
@@ -180,18 +181,18 @@ func programSize(pattern string) (int64, bool) {
 	if err != nil {
 		return 0, false
 	}
-	return nodes(re) + 1, true
+	return instructions(re) + 1, true
 }
 
-// nodes returns the number of instructions. It cannot overflow, because the parser limits
+// instructions returns the size of a program. It cannot overflow, because the parser limits
 // repetitions and depth.
-func nodes(re *syntax.Regexp) int64 {
+func instructions(re *syntax.Regexp) int64 {
 	n := int64(1)
 	if re.Op == syntax.OpLiteral {
 		n = int64(len(re.Rune))
 	}
 	for _, sub := range re.Sub {
-		n += nodes(sub)
+		n += instructions(sub)
 	}
 	switch re.Op {
 	case syntax.OpCapture:

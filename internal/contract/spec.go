@@ -37,7 +37,7 @@ var workloadKinds = map[string][]string{
 	"argoproj.io/v1alpha1": {"Rollout"},
 }
 
-// A Spec is a contract with its defaults, and without the optional sections of the API.
+// A Spec is the flattened spec of a SecretContract, with its defaults set.
 type Spec struct {
 	// Secret is the name of the Secret.
 	Secret string
@@ -112,37 +112,37 @@ func Sorted(p v1alpha1.ContractParameters) v1alpha1.ContractParameters {
 func (s Spec) Check() Result {
 	_, f := compile(s.Rules)
 	if !validName(s.Secret) {
-		f.spec("", RuleSecretRef, ReasonInvalidSpec)
+		f.specViolation("", RuleSecretRef, ReasonInvalidSpec)
 	}
 	if s.ExternalSecret != "" && (!validName(s.ExternalSecret) || !slices.Contains(s.SupportedExternalSecretVersions, s.ExternalSecretAPIVersion)) {
-		f.spec("", RuleExternalSecretRef, ReasonInvalidSpec)
+		f.specViolation("", RuleExternalSecretRef, ReasonInvalidSpec)
 	}
 	if !validWorkloads(s.Workloads) {
-		f.spec("", RuleWorkloadRefs, ReasonInvalidSpec)
+		f.specViolation("", RuleWorkloadRefs, ReasonInvalidSpec)
 	}
 	switch s.InjectionMode {
 	case "", "Disabled":
 	case InjectionEnvVars:
 		if !s.injectable() {
-			f.spec("", RuleInjection, ReasonInvalidSpec)
+			f.specViolation("", RuleInjection, ReasonInvalidSpec)
 		}
 	default:
-		f.spec("", RuleInjection, ReasonFeatureNotEnabled)
+		f.specViolation("", RuleInjection, ReasonFeatureNotEnabled)
 	}
 	if s.RestartOnChange && len(s.Workloads) == 0 {
-		f.spec("", RuleRestartOnChange, ReasonInvalidSpec)
+		f.specViolation("", RuleRestartOnChange, ReasonInvalidSpec)
 	}
 	if s.MaxAge != nil && *s.MaxAge <= 0 {
-		f.spec("", RuleMaxAge, ReasonInvalidSpec)
+		f.specViolation("", RuleMaxAge, ReasonInvalidSpec)
 	}
 	if s.RotatedAtAnnotation != "" && !validAnnotation(s.RotatedAtAnnotation) {
-		f.spec("", RuleRotatedAtAnnotation, ReasonInvalidSpec)
+		f.specViolation("", RuleRotatedAtAnnotation, ReasonInvalidSpec)
 	}
 	// A required check must be configured.
 	if s.Policy.RequireExternalSecretReady && s.ExternalSecret == "" ||
 		s.Policy.RequireWorkloadReference && len(s.Workloads) == 0 ||
 		s.Policy.RequireRotationPolicy && s.MaxAge == nil {
-		f.spec("", RulePolicy, ReasonInvalidSpec)
+		f.specViolation("", RulePolicy, ReasonInvalidSpec)
 	}
 	return f.result()
 }
@@ -150,9 +150,11 @@ func (s Spec) Check() Result {
 // injectable reports whether variables can be added to all workloads. Their containers must be
 // named, so that no other container gets the Secret.
 func (s Spec) injectable() bool {
-	return len(s.Workloads) > 0 && !slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+	unsupported := func(w Workload) bool {
 		return w.APIVersion != "apps/v1" || len(w.Containers) == 0 || w.IncludeInitContainers || w.Consumption == ConsumptionEnvFrom
-	}) && !slices.ContainsFunc(s.Rules, func(r Rule) bool { return !PortableVariable(r.Variable()) })
+	}
+	notPortable := func(r Rule) bool { return !PortableVariable(r.Variable()) }
+	return len(s.Workloads) > 0 && !slices.ContainsFunc(s.Workloads, unsupported) && !slices.ContainsFunc(s.Rules, notPortable)
 }
 
 func validWorkloads(workloads []Workload) bool {

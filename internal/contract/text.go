@@ -10,9 +10,9 @@ import (
 
 var byteOrderMarks = [][]byte{{0xEF, 0xBB, 0xBF}, {0xFF, 0xFE}, {0xFE, 0xFF}}
 
-// plainText reports mistakes that editors and terminals do not show. It does not report their
+// checkPlainText reports mistakes that editors and terminals do not show. It does not report their
 // position or number.
-func (f *findings) plainText(r Rule, value []byte) {
+func (f *findings) checkPlainText(r Rule, value []byte) {
 	check := func(found bool, reason Reason) {
 		if found {
 			f.violation(r.Name, RulePlainText, reason)

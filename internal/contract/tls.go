@@ -43,6 +43,37 @@ const (
 	TLSCA = "CA"
 )
 
+// checkTLS checks certificates and their private key. data is the whole Secret, and readable has
+// the values within the size limit. If the value is not PEM, checkFormat reports it.
+func (f *findings) checkTLS(r Rule, value []byte, readable, data map[string][]byte, now time.Time) {
+	blocks, ok := parsePEM(value)
+	if !ok {
+		return
+	}
+	certs, reason := parseCertificates(blocks)
+	if reason != ReasonNone {
+		f.violation(r.Name, RuleTLS, reason)
+		return
+	}
+
+	options := *cmp.Or(r.TLS, &v1alpha1.TLSRule{})
+	if options.Use == TLSCA {
+		f.checkCABundle(r.Name, certs, options, now)
+		return
+	}
+
+	reason = ReasonTLSPrivateKeyMissing
+	if key, ok := readable[privateKeyName(r)]; ok {
+		reason = matchKey(certs, key)
+	} else if _, ok := data[privateKeyName(r)]; ok {
+		reason = ReasonNone // It is too large, which readableValues reports.
+	}
+	if reason != ReasonNone {
+		f.violation(r.Name, RuleTLS, reason)
+	}
+	f.checkChain(r.Name, certs, options, now, reason != ReasonTLSLeafNotFirst)
+}
+
 func validTLS(t *v1alpha1.TLSRule, name string) bool {
 	if t.WarningDays < 0 || t.WarningDays > maxWarningDays {
 		return false
@@ -63,9 +94,8 @@ func validTLS(t *v1alpha1.TLSRule, name string) bool {
 	})
 }
 
-// privateKey returns the name of the key with the private key, or an empty string if the rule needs
-// none.
-func privateKey(r Rule) string {
+// privateKeyName returns the Secret key that has the private key, or "" if the rule needs none.
+func privateKeyName(r Rule) string {
 	switch {
 	case r.Format != FormatTLS || r.TLS != nil && r.TLS.Use == TLSCA:
 		return ""
@@ -74,36 +104,6 @@ func privateKey(r Rule) string {
 	default:
 		return r.TLS.PrivateKey
 	}
-}
-
-// tls checks certificates and their private key. If the value is not PEM, checkFormat reports it.
-func (f *findings) tls(r Rule, value []byte, readable, data map[string][]byte, now time.Time) {
-	blocks, ok := parsePEM(value)
-	if !ok {
-		return
-	}
-	certs, reason := parseCertificates(blocks)
-	if reason != ReasonNone {
-		f.violation(r.Name, RuleTLS, reason)
-		return
-	}
-
-	options := *cmp.Or(r.TLS, &v1alpha1.TLSRule{})
-	if options.Use == TLSCA {
-		f.authorities(r.Name, certs, options, now)
-		return
-	}
-
-	reason = ReasonTLSPrivateKeyMissing
-	if key, ok := readable[privateKey(r)]; ok {
-		reason = matchKey(certs, key)
-	} else if _, ok := data[privateKey(r)]; ok {
-		reason = ReasonNone // It is too large, which budget reports.
-	}
-	if reason != ReasonNone {
-		f.violation(r.Name, RuleTLS, reason)
-	}
-	f.chain(r.Name, certs, options, now, reason != ReasonTLSLeafNotFirst)
 }
 
 func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
@@ -127,20 +127,20 @@ func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
 	return certs, ReasonNone
 }
 
-// chain checks the certificates of a server. Order and host names are checked only if the leaf is
-// first.
-func (f *findings) chain(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time, leafFirst bool) {
+// checkChain checks the certificates of a server. Order and host names are checked only if the leaf
+// is first.
+func (f *findings) checkChain(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time, leafFirst bool) {
 	leaf := certs[0]
-	end := leaf.NotAfter
+	notAfter := leaf.NotAfter
 	for _, c := range certs {
-		if c.NotAfter.Before(end) {
-			end = c.NotAfter
+		if c.NotAfter.Before(notAfter) {
+			notAfter = c.NotAfter
 		}
 		if reason := f.validity(c, now); reason != ReasonNone {
 			f.violation(key, RuleTLS, reason)
 		}
 	}
-	f.expiry(key, end, options, now)
+	f.addExpiry(key, notAfter, options, now)
 
 	if leaf.IsCA && slices.ContainsFunc(certs, func(c *x509.Certificate) bool { return !c.IsCA }) {
 		f.violation(key, RuleTLS, ReasonTLSLeafNotFirst)
@@ -161,13 +161,13 @@ func (f *findings) chain(key string, certs []*x509.Certificate, options v1alpha1
 	}
 }
 
-// authorities checks a bundle of CA certificates.
-func (f *findings) authorities(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time) {
-	end := certs[0].NotAfter
+// checkCABundle checks a bundle of CA certificates.
+func (f *findings) checkCABundle(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time) {
+	notAfter := certs[0].NotAfter
 	var invalid []Reason
 	for _, c := range certs {
-		if c.NotAfter.After(end) {
-			end = c.NotAfter
+		if c.NotAfter.After(notAfter) {
+			notAfter = c.NotAfter
 		}
 		if reason := f.validity(c, now); reason != ReasonNone {
 			invalid = append(invalid, reason)
@@ -183,20 +183,20 @@ func (f *findings) authorities(key string, certs []*x509.Certificate, options v1
 	for _, reason := range invalid {
 		report(key, RuleTLS, reason)
 	}
-	f.expiry(key, end, options, now)
+	f.addExpiry(key, notAfter, options, now)
 }
 
-// expiry adds the expiry time of a value, and a warning if it is near.
-func (f *findings) expiry(key string, end time.Time, options v1alpha1.TLSRule, now time.Time) {
-	left := end.Sub(now)
-	f.certificates = append(f.certificates, Certificate{Key: key, NotAfter: end.UTC()})
+// addExpiry adds the expiry time of a value, and a warning if it is near.
+func (f *findings) addExpiry(key string, notAfter time.Time, options v1alpha1.TLSRule, now time.Time) {
+	left := notAfter.Sub(now)
+	f.certificates = append(f.certificates, Certificate{Key: key, NotAfter: notAfter.UTC()})
 
 	if options.WarningDays > 0 {
 		warning := time.Duration(options.WarningDays) * day
 		if left >= 0 && left <= warning {
 			f.warning(key, RuleTLS, ReasonTLSExpiresSoon)
 		}
-		f.changesAt(end.Add(-warning), now)
+		f.changesAt(notAfter.Add(-warning), now)
 	}
 }
 

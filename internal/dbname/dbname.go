@@ -30,11 +30,11 @@ var hashed = regexp.MustCompile(`_[0-9a-f]{10}$`)
 // exactly one underscore, and a name with a hash has at least two.
 func Default(namespace, tenant string) string {
 	plain := Prefix(namespace) + tenant
-	folded := strings.NewReplacer("-", "_", ".", "_").Replace(plain)
+	sanitized := strings.NewReplacer("-", "_", ".", "_").Replace(plain)
 	// PostgreSQL reserves role names that start with pg_, and the owner role has the name of the
 	// database.
-	reserved := strings.HasPrefix(folded, "pg_")
-	if folded == plain && len(plain) <= MaxLength && !reserved {
+	reserved := strings.HasPrefix(sanitized, "pg_")
+	if sanitized == plain && len(plain) <= MaxLength && !reserved {
 		return plain
 	}
 
@@ -44,13 +44,13 @@ func Default(namespace, tenant string) string {
 	}
 	suffix := "_" + hash(namespace, tenant)
 	room := MaxLength - len(prefix) - len(suffix)
-	if len(folded) > room {
+	if len(sanitized) > room {
 		// Shorten both parts, so that users recognise the namespace and the name.
-		ns := folded[:min(len(namespace), room/2)]
-		rest := folded[len(namespace):]
-		folded = ns + rest[:min(len(rest), room-len(ns))]
+		ns := sanitized[:min(len(namespace), room/2)]
+		rest := sanitized[len(namespace):]
+		sanitized = ns + rest[:min(len(rest), room-len(ns))]
 	}
-	return prefix + folded + suffix
+	return prefix + sanitized + suffix
 }
 
 // Login returns the name of the role of an additional login: <namespace>_<tenant>_<login>, at most 63
@@ -58,19 +58,19 @@ func Default(namespace, tenant string) string {
 // underscores. Default names with two underscores end in a hash.
 func Login(namespace, tenant, login string) string {
 	plain := Prefix(namespace) + tenant + "_" + login
-	folded := strings.NewReplacer("-", "_", ".", "_").Replace(plain)
-	if folded == plain && len(plain) <= MaxLength && !strings.HasPrefix(plain, "pg_") && !hashed.MatchString(plain) {
+	sanitized := strings.NewReplacer("-", "_", ".", "_").Replace(plain)
+	if sanitized == plain && len(plain) <= MaxLength && !strings.HasPrefix(plain, "pg_") && !hashed.MatchString(plain) {
 		return plain
 	}
-	if strings.HasPrefix(folded, "pg_") {
-		folded = "tenant_" + folded
+	if strings.HasPrefix(sanitized, "pg_") {
+		sanitized = "tenant_" + sanitized
 	}
 	suffix := "_" + hash(namespace, tenant+"/"+login)
-	return folded[:min(len(folded), MaxLength-len(suffix))] + suffix
+	return sanitized[:min(len(sanitized), MaxLength-len(suffix))] + suffix
 }
 
-// SecondLogin returns the name of the second login of an owner role, at most 63 bytes. It ends in a
-// hash, so no Tenant can choose it.
+// SecondLogin returns the name of the role that alternates with an owner role in password
+// rotations, at most 63 bytes. It ends in a hash, so no Tenant can choose it.
 func SecondLogin(owner string) string {
 	suffix := "_" + hash("second login", owner)
 	return strings.ToValidUTF8(owner[:min(len(owner), MaxLength-len(suffix))], "") + suffix

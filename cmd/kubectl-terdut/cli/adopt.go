@@ -58,13 +58,14 @@ func (c *command) adopt() *cobra.Command {
 	return adopt
 }
 
-// An adoption is an entry in spec.adoptions of a provider config.
+// An adoption is an entry in spec.adoptions of a provider config. It allows a new object to take
+// over the database or KV secret of a deleted one.
 type adoption struct {
 	config *objects.Object
-	// field is database or path, and name its value.
+	// field is the key that names the external resource, "database" or "path". name is its value.
 	field, name string
 	from        commonv1alpha1.RecordedOwner
-	to          string
+	to          string // NAMESPACE/NAME of the new owner.
 }
 
 // newAdoption returns the adoption that gives the external resource of a managed resource to an object.
@@ -161,9 +162,9 @@ func (c *command) removeAdoptions(ctx context.Context, o *objects.Object) error 
 	return nil
 }
 
-// neededAdoptions returns the adoptions for the object's current conflicts. Users can choose names,
-// and so the data of any deleted owner. They only get that of an earlier object with the same
-// namespace and name, unless the administrator names another owner.
+// neededAdoptions returns the adoptions for the object's current conflicts. A user could ask for
+// any retained database by choosing its name. So the previous owner must have the object's
+// namespace and name, unless the administrator passes it with --from.
 func (c *command) neededAdoptions(ctx context.Context, o *objects.Object, from string) ([]adoption, error) {
 	if !o.IsComposite() && metav1.GetControllerOf(o) != nil {
 		return nil, fmt.Errorf("%s belongs to %s: name that object", o.Title(), metav1.GetControllerOf(o).Name)

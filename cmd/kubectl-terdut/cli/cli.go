@@ -66,7 +66,46 @@ func Defaults() Environment {
 	}
 }
 
-// A command has what the commands share.
+// Run runs a command and returns its exit code.
+func Run(ctx context.Context, e Environment, args []string) int {
+	rules, overrides := clientcmd.NewDefaultClientConfigLoadingRules(), &clientcmd.ConfigOverrides{}
+	c := &command{Environment: e, config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)}
+	root := &cobra.Command{
+		Use:   "kubectl-terdut",
+		Short: "Explain and manage databases, Secrets and on-call servers of provider-terdut",
+		Long: "Explain and manage databases, Secrets and on-call servers of provider-terdut.\n\n" +
+			"The flags with which kubectl connects to a cluster also work here.\n\n" + exitCodes,
+		Version:       version.Version,
+		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl terdut"},
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		// Cobra's scripts complete "kubectl-terdut", not "kubectl terdut". See docs/kubectl.md.
+		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+	}
+	root.PersistentFlags().StringVar(&rules.ExplicitPath, clientcmd.RecommendedConfigPathFlag, "", "Path to the kubeconfig file")
+	flags := clientcmd.RecommendedConfigOverrideFlags("")
+	flags.AuthOverrideFlags.Username, flags.AuthOverrideFlags.Password = clientcmd.FlagInfo{}, clientcmd.FlagInfo{} // Kubernetes has no passwords.
+	clientcmd.BindOverrideFlags(overrides, root.PersistentFlags(), flags)
+	root.PersistentFlags().VisitAll(func(f *pflag.Flag) {
+		f.Hidden = !slices.Contains([]string{clientcmd.RecommendedConfigPathFlag, clientcmd.FlagContext, clientcmd.FlagNamespace}, f.Name)
+	})
+	root.AddCommand(c.explain(), c.setup(), c.doctor(), c.adopt(), c.retained(), c.purge(), c.contract(), c.preview())
+	root.SetArgs(args)
+	root.SetIn(e.In)
+	root.SetOut(e.Out)
+	root.SetErr(e.ErrOut)
+	err := root.ExecuteContext(ctx)
+	if code, ok := errors.AsType[exit](err); ok {
+		return int(code)
+	}
+	if err != nil {
+		_, _ = fmt.Fprintln(e.ErrOut, "error:", err)
+		return exitError
+	}
+	return exitOK
+}
+
+// A command has the flags and clients that all subcommands share.
 type command struct {
 	Environment
 
@@ -126,7 +165,7 @@ func problemIf(found bool) error {
 	return nil
 }
 
-// connected returns the function of a command that needs a cluster.
+// connected returns a RunE function that connects to the cluster and then calls run.
 func (c *command) connected(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		if c.output != "" && c.output != formatJSON {
@@ -164,44 +203,4 @@ func (c *command) completeObjects(cmd *cobra.Command, args []string, _ string) (
 		}
 	}
 	return out, cobra.ShellCompDirectiveNoFileComp
-}
-
-// Run runs a command and returns its exit code.
-func Run(ctx context.Context, e Environment, args []string) int {
-	rules, overrides := clientcmd.NewDefaultClientConfigLoadingRules(), &clientcmd.ConfigOverrides{}
-	c := &command{Environment: e, config: clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)}
-	root := &cobra.Command{
-		Use:   "kubectl-terdut",
-		Short: "Explain and manage databases, Secrets and on-call servers of provider-terdut",
-		Long: "Explain and manage databases, Secrets and on-call servers of provider-terdut.\n\n" +
-			"The flags with which kubectl connects to a cluster also work here.\n\n" + exitCodes,
-		Version:       version.Version,
-		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl terdut"},
-		SilenceErrors: true,
-		SilenceUsage:  true,
-		// The scripts of this command would complete kubectl-terdut. docs/kubectl.md has one for
-		// kubectl.
-		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
-	}
-	root.PersistentFlags().StringVar(&rules.ExplicitPath, clientcmd.RecommendedConfigPathFlag, "", "Path to the kubeconfig file")
-	flags := clientcmd.RecommendedConfigOverrideFlags("")
-	flags.AuthOverrideFlags.Username, flags.AuthOverrideFlags.Password = clientcmd.FlagInfo{}, clientcmd.FlagInfo{} // Kubernetes has no passwords.
-	clientcmd.BindOverrideFlags(overrides, root.PersistentFlags(), flags)
-	root.PersistentFlags().VisitAll(func(f *pflag.Flag) {
-		f.Hidden = !slices.Contains([]string{clientcmd.RecommendedConfigPathFlag, clientcmd.FlagContext, clientcmd.FlagNamespace}, f.Name)
-	})
-	root.AddCommand(c.explain(), c.setup(), c.doctor(), c.adopt(), c.retained(), c.purge(), c.contract(), c.preview())
-	root.SetArgs(args)
-	root.SetIn(e.In)
-	root.SetOut(e.Out)
-	root.SetErr(e.ErrOut)
-	err := root.ExecuteContext(ctx)
-	if code, ok := errors.AsType[exit](err); ok {
-		return int(code)
-	}
-	if err != nil {
-		_, _ = fmt.Fprintln(e.ErrOut, "error:", err)
-		return exitError
-	}
-	return exitOK
 }

@@ -68,7 +68,7 @@ func (d *doctor) add(s status, message, fix string) {
 	d.results = append(d.results, result{s, message, fix})
 }
 
-// run runs all checks. One that cannot run has failed.
+// run runs all checks. A check that returns an error counts as failed.
 func (d *doctor) run(ctx context.Context, _ []string) error {
 	for _, check := range []func(context.Context) error{
 		d.checkPackages, d.checkExternalSecrets, d.checkDeployment, d.checkRBAC, d.checkAdmissionPolicies, d.checkPostgreSQL, d.checkOpenBao,
@@ -105,7 +105,7 @@ func (d *doctor) checkPackages(ctx context.Context) error {
 	for _, name := range objects.PackageNames {
 		i := slices.IndexFunc(packages, func(o *objects.Object) bool { image, _ := o.Image(); return image == name })
 		if i < 0 {
-			if onCall || name != "function-terdutserver" { // One Configuration has no on-call servers.
+			if onCall || name != "function-terdutserver" { // Only TerdutServers need this function.
 				d.add(failed, "package "+name+" is not installed", "install the Configuration, see "+reasons.Page("install.md#4-the-packages"))
 			}
 			continue
@@ -149,7 +149,8 @@ func (d *doctor) checkDeployment(ctx context.Context) error {
 		return ref == nil || ref.Kind != "ProviderRevision" || ref.Name != d.providerRevision
 	})
 	for _, o := range deployments {
-		if len(deployments) > 1 { // Any user can write an owner reference, and must not get the provider's roles for it.
+		if len(deployments) > 1 {
+			// Users can forge an owner reference. Never advise granting roles to their namespace.
 			d.add(warning, o.Title()+" is one of several that name the provider as their owner", "delete those outside the namespace of Crossplane")
 			continue
 		}

@@ -174,7 +174,7 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 	}
 	changes, err := p.composed(rsp, owner, observed)
 	if err != nil || len(changes) > 0 {
-		// The status of the composite resource follows its composed resources, so it only changes for a while.
+		// Skip the status: it differs only until the composed resources are ready again.
 		return changes, err
 	}
 	want, err := desiredStatus(xr, rsp)
@@ -287,7 +287,7 @@ func (p *previewer) composed(rsp *fnv1.RunFunctionResponse, owner string, observ
 	return out, nil
 }
 
-// withKeys returns a map with those entries of another one that have these keys.
+// withKeys copies the given keys from the map from to m, and returns m.
 func withKeys(m, from map[string]string, keys ...string) map[string]string {
 	for _, k := range keys {
 		if v, ok := from[k]; ok {
@@ -306,7 +306,7 @@ func decode(s *structpb.Struct) *objects.Object {
 	return &objects.Object{Unstructured: &unstructured.Unstructured{Object: m}}
 }
 
-// desiredStatus returns the status that Crossplane applies, with the conditions that follow.
+// desiredStatus returns the status that Crossplane applies, including the response's conditions.
 func desiredStatus(xr *objects.Object, rsp *fnv1.RunFunctionResponse) (*objects.Object, error) {
 	want := decode(rsp.GetDesired().GetComposite().GetResource())
 	want.SetAPIVersion(xr.GetAPIVersion())
@@ -395,8 +395,9 @@ func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector
 	for _, key := range slices.Sorted(maps.Keys(found)) {
 		u := found[key]
 		_, byName := selector.GetMatch().(*fnv1.ResourceSelector_MatchName)
-		if selector.GetNamespace() != "" && u.GetNamespace() != selector.GetNamespace() ||
-			byName && u.GetName() != selector.GetMatchName() || !matching.Matches(labels.Set(u.GetLabels())) {
+		otherNamespace := selector.GetNamespace() != "" && u.GetNamespace() != selector.GetNamespace()
+		otherName := byName && u.GetName() != selector.GetMatchName()
+		if otherNamespace || otherName || !matching.Matches(labels.Set(u.GetLabels())) {
 			continue
 		}
 		r, err := structpb.NewStruct(u.Object)

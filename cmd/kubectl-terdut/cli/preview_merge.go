@@ -105,7 +105,7 @@ func (v apiVersion) setDefaults(s *spec.Schema, value any) {
 	if s == nil {
 		return
 	}
-	if len(s.AllOf) == 1 { // This is how a reference has a default.
+	if len(s.AllOf) == 1 { // OpenAPI wraps a $ref in allOf to give it a default.
 		s = &s.AllOf[0]
 	}
 	if ref := s.Ref.String(); ref != "" {
@@ -135,7 +135,7 @@ func (v apiVersion) setDefaults(s *spec.Schema, value any) {
 	}
 }
 
-// normalize returns a value with the same types of numbers as in objects from the cluster.
+// normalize converts whole numbers to int64, as in objects that were read from the cluster.
 func normalize(value any) any {
 	var out any
 	b, err := json.Marshal(value)
@@ -220,23 +220,24 @@ func children(from, to any) (a, b map[string]any, ok bool) {
 		to, ok := to.(map[string]any)
 		return fields(from), fields(to), ok
 	}
-	x, isList := from.([]any)
-	y, same := to.([]any)
-	if !isList || !same {
+	fromList, fromIsList := from.([]any)
+	toList, toIsList := to.([]any)
+	if !fromIsList || !toIsList {
 		return nil, nil, false
 	}
 	for _, key := range []string{"name", "type", "key"} {
-		a, named := items(x, key)
-		b, same := items(y, key)
-		if named && same {
+		a, fromUnique := items(fromList, key)
+		b, toUnique := items(toList, key)
+		if fromUnique && toUnique {
 			return a, b, true
 		}
 	}
-	a, _ = items(x, "")
-	b, _ = items(y, "")
-	return a, b, len(x) == len(y)
+	a, _ = items(fromList, "")
+	b, _ = items(toList, "")
+	return a, b, len(fromList) == len(toList)
 }
 
+// fields returns the fields of an object by path segment: ".name" or "[example.com/name]".
 func fields(m map[string]any) map[string]any {
 	out := make(map[string]any, len(m))
 	for k, v := range m {

@@ -37,18 +37,18 @@ func (c *command) purge() *cobra.Command {
 func (c *command) runPurge(ctx context.Context, f *retained.Finder, name, confirmed string) error {
 	f.Kube = c.kube
 	all, err := f.List(ctx)
-	all = slices.DeleteFunc(all, func(l retained.Item) bool { return l.Owner != name && l.Name != name })
+	all = slices.DeleteFunc(all, func(item retained.Item) bool { return item.Owner != name && item.Name != name })
 	if err != nil || len(all) == 0 {
 		return cmp.Or(err, fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", name))
 	}
 	c.printRetained(all)
 	owners := map[string]bool{}
-	for _, l := range all {
-		if l.Remove == nil {
+	for _, item := range all {
+		if item.Remove == nil {
 			return fmt.Errorf("nothing was deleted: %s is not marked as retained, because its object disappeared while the server did not answer, "+
-				"or in another way. To delete it, see %s", l, reasons.Page("kubectl.md#delete-it"))
+				"or in another way. To delete it, see %s", item, reasons.Page("kubectl.md#delete-it"))
 		}
-		owners[l.Owner] = true
+		owners[item.Owner] = true
 	}
 	for _, owner := range slices.Sorted(maps.Keys(owners)) {
 		namespace, ownerName, _ := strings.Cut(owner, "/")
@@ -67,15 +67,15 @@ func (c *command) runPurge(ctx context.Context, f *retained.Finder, name, confir
 	if confirmed != name {
 		return errors.New("not confirmed, nothing was deleted")
 	}
-	incomplete := f.Incomplete && owners[name] // Without a login, the owner can have left more behind.
-	for _, l := range all {
-		roleKept, err := l.Remove(ctx)
+	incomplete := f.Incomplete && owners[name] // A server that was skipped may have more data of this owner.
+	for _, item := range all {
+		roleKept, err := item.Remove(ctx)
 		if err != nil {
-			return fmt.Errorf("cannot delete %s: %w", l, err)
+			return fmt.Errorf("cannot delete %s: %w", item, err)
 		}
 		incomplete = incomplete || roleKept
-		if !roleKept || l.Kind != retained.KindRole {
-			c.printf("Deleted %s.\n", l)
+		if !roleKept || item.Kind != retained.KindRole {
+			c.printf("Deleted %s.\n", item)
 		}
 	}
 	return problemIf(incomplete)

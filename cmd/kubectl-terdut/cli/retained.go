@@ -61,15 +61,15 @@ func (c *command) retained() *cobra.Command {
 func (c *command) printRetained(all []retained.Item) {
 	w := tabwriter.NewWriter(c.Out, 0, 0, 3, ' ', 0)
 	_, _ = fmt.Fprintln(w, "KIND\tNAME\tOWNER\tAGE\tSIZE")
-	for _, l := range all {
+	for _, item := range all {
 		age, size := "-", "-"
-		if !l.Since.IsZero() {
-			age = duration.HumanDuration(c.Now().Sub(l.Since.Time))
+		if !item.Since.IsZero() {
+			age = duration.HumanDuration(c.Now().Sub(item.Since.Time))
 		}
-		if l.Bytes != nil {
-			size = humanBytes(*l.Bytes)
+		if item.Bytes != nil {
+			size = humanBytes(*item.Bytes)
 		}
-		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", l.Kind, printable(l.Name), l.Owner, age, size)
+		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", item.Kind, printable(item.Name), item.Owner, age, size)
 	}
 	_ = w.Flush()
 }

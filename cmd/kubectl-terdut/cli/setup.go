@@ -60,9 +60,9 @@ type setup struct {
 	postgresHost, openbaoURL string
 	postgresPort             int64
 	timeout                  time.Duration
-	// addresses has the address flags that the user has set. The keys are the field names in the
+	// addressFlags has the addresses that the user has set. The keys are the field names in the
 	// spec of a ClusterProviderConfig.
-	addresses map[string]any
+	addressFlags map[string]any
 	// roleID of the provider's role in OpenBao.
 	roleID string
 	bao    *api.Client
@@ -125,16 +125,16 @@ func (s *setup) run(ctx context.Context, _ []string) error {
 // setAddresses sets the addresses at which the cluster reaches the servers. Unset flags default to
 // PGHOST, PGPORT and BAO_ADDR. It rejects a default that is a loopback address or a Unix socket.
 func (s *setup) setAddresses(context.Context) error {
-	s.addresses = map[string]any{}
+	s.addressFlags = map[string]any{}
 	if s.postgresPort != 0 {
-		s.addresses["port"] = s.postgresPort
+		s.addressFlags["port"] = s.postgresPort
 	}
 	for _, a := range []struct {
 		value                 *string
 		field, variable, flag string
 	}{{&s.postgresHost, "host", "PGHOST", "postgres-host"}, {&s.openbaoURL, "address", "BAO_ADDR", "openbao-address"}} {
 		if *a.value != "" {
-			s.addresses[a.field] = *a.value
+			s.addressFlags[a.field] = *a.value
 			continue
 		}
 		*a.value = os.Getenv(a.variable)
@@ -147,7 +147,7 @@ func (s *setup) setAddresses(context.Context) error {
 		}
 	}
 	// With PGHOSTADDR, PGPORT is often the local end of a port-forward.
-	if s.addresses["host"] == nil && s.postgresPort == 0 && os.Getenv("PGHOSTADDR") == "" {
+	if s.addressFlags["host"] == nil && s.postgresPort == 0 && os.Getenv("PGHOSTADDR") == "" {
 		s.postgresPort, _ = strconv.ParseInt(os.Getenv("PGPORT"), 10, 64) // The login reports an invalid port.
 	}
 	s.postgresPort = cmp.Or(s.postgresPort, 5432)
@@ -173,8 +173,11 @@ func (s *setup) ensure(exists bool, what string, create func() error) error {
 // an interruption loses no password.
 func (s *setup) preparePostgreSQL(ctx context.Context) error {
 	username, err := s.secretValue(ctx, secretPostgres, "username")
-	if err != nil || username != "" && username != managementRole {
-		return err // An administrator has created a role with another name.
+	if err != nil {
+		return err
+	}
+	if username != "" && username != managementRole {
+		return nil // An administrator has created a role with another name.
 	}
 	cfg, err := pgx.ParseConfig("dbname=postgres") // The other settings are in PG* variables.
 	if err != nil {
@@ -255,7 +258,8 @@ func (s *setup) prepareAuth(ctx context.Context) error {
 		return err
 	}
 	kubernetes := methods["kubernetes/"]
-	if s.noKubernetesAuth = kubernetes == nil; s.noKubernetesAuth {
+	s.noKubernetesAuth = kubernetes == nil
+	if s.noKubernetesAuth {
 		if s.dryRun {
 			s.printf("# missing: auth method kubernetes in OpenBao, which setup does not enable\n")
 		}
@@ -290,7 +294,8 @@ func (s *setup) ensureRole(ctx context.Context, method, name, policy string, rol
 // ensureSecretID reads the ID of the provider's role, and stores a secret ID for it in a Secret.
 func (s *setup) ensureSecretID(ctx context.Context) error {
 	const path = "auth/approle/role/" + providerPolicy
-	if s.roleID = providerPolicy; !s.dryRun {
+	s.roleID = providerPolicy
+	if !s.dryRun {
 		found, err := s.bao.Logical().ReadWithContext(ctx, path+"/role-id") // A role that exists can have another ID.
 		if err != nil || found == nil {
 			return errors.New("cannot read the ID of the provider's role in OpenBao")
@@ -395,7 +400,7 @@ func (s *setup) checkAddresses(ctx context.Context) error {
 			return err
 		}
 		spec, _, _ := unstructured.NestedMap(o.Object, "spec")
-		for field, want := range s.addresses {
+		for field, want := range s.addressFlags {
 			if have, ok := spec[field]; ok && have != want {
 				return fmt.Errorf("the ClusterProviderConfig default of %s has the %s %v, and setup does not change it. "+
 					"If it is wrong, change it with kubectl edit", gvk.Group, field, have)
@@ -409,7 +414,7 @@ func (s *setup) checkAddresses(ctx context.Context) error {
 // right after they were applied.
 func (s *setup) waitForPackages(ctx context.Context) error {
 	var missing schema.GroupVersionKind
-	waits := false
+	announced := false
 	err := s.poll(ctx, func() (bool, error) {
 		for _, missing = range []schema.GroupVersionKind{
 			objects.PostgreSQLConfig, objects.OpenBaoConfig,
@@ -424,9 +429,9 @@ func (s *setup) waitForPackages(ctx context.Context) error {
 			if err == nil && len(packages) == 0 || meta.IsNoMatchError(err) {
 				err = fmt.Errorf("the cluster does not know the kind %s: install the packages first, see %s", missing.Kind, reasons.Page("install.md#4-the-packages"))
 			}
-			if err == nil && !waits {
+			if err == nil && !announced {
 				_, _ = fmt.Fprintln(s.Out, "Waiting until the packages are installed.")
-				waits = true
+				announced = true
 			}
 			return false, err
 		}

@@ -35,26 +35,26 @@ func Convert(namespaced *structpb.Struct) (xr, claim *structpb.Struct) {
 		return out
 	}
 
-	own := section(obj, "spec")
-	delete(own, "crossplane")
-	own["compositionRef"] = map[string]any{"name": "composition"}
-	composite, cm := maps.Clone(own), maps.Clone(own)
-	composite["claimRef"] = ref(map[string]any{"kind": kind, "namespace": metadata["namespace"], "name": name})
-	composite["resourceRefs"] = []any{}
-	cm["resourceRef"] = ref(map[string]any{"kind": "X" + kind, "name": name + suffix})
+	userSpec := section(obj, "spec")
+	delete(userSpec, "crossplane")
+	userSpec["compositionRef"] = map[string]any{"name": "composition"}
+	xrSpec, claimSpec := maps.Clone(userSpec), maps.Clone(userSpec)
+	xrSpec["claimRef"] = ref(map[string]any{"kind": kind, "namespace": metadata["namespace"], "name": name})
+	xrSpec["resourceRefs"] = []any{}
+	claimSpec["resourceRef"] = ref(map[string]any{"kind": "X" + kind, "name": name + suffix})
 
-	x := maps.Clone(obj)
-	x["kind"], x["spec"] = "X"+kind, composite
-	m := maps.Clone(metadata)
-	delete(m, "namespace")
-	m["name"], m["uid"], m["generation"] = name+suffix, UID, Generation
-	m["labels"] = map[string]any{
+	xrObject := maps.Clone(obj)
+	xrObject["kind"], xrObject["spec"] = "X"+kind, xrSpec
+	xrMetadata := maps.Clone(metadata)
+	delete(xrMetadata, "namespace")
+	xrMetadata["name"], xrMetadata["uid"], xrMetadata["generation"] = name+suffix, UID, Generation
+	xrMetadata["labels"] = map[string]any{
 		"crossplane.io/claim-name": name, "crossplane.io/claim-namespace": metadata["namespace"], "crossplane.io/composite": name + suffix,
 	}
-	x["metadata"] = m
-	c := maps.Clone(obj)
-	c["spec"] = cm
-	return structOf(x), structOf(c)
+	xrObject["metadata"] = xrMetadata
+	claimObject := maps.Clone(obj)
+	claimObject["spec"] = claimSpec
+	return structOf(xrObject), structOf(claimObject)
 }
 
 // Request converts a request. The new request has the claim as a required resource.

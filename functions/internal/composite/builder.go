@@ -49,8 +49,8 @@ type Composed[Spec, Status any] struct {
 	GenerateName bool
 	// Annotations are the desired annotations.
 	Annotations map[string]string
-	// Owned removes from an observed spec what the API server or users have added to the desired
-	// one. If it is nil, the function owns all fields of Spec.
+	// Owned reduces an observed spec to the fields that the function owns, so that defaults and
+	// additions by users do not count as drift. If it is nil, all fields are compared.
 	Owned func(observed, desired Spec) Spec
 	// UpToDate is true if the resource has the desired spec and is not being deleted.
 	UpToDate bool

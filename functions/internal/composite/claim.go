@@ -21,6 +21,30 @@ const requirementClaim = "claim"
 // annotationPaused stops Crossplane from reconciling an object.
 const annotationPaused = "crossplane.io/paused"
 
+// RequireClaim adds a requirement for the claim of a cluster-scoped composite resource. It returns
+// false if the request does not have the claim yet. Then the response is complete, and Crossplane
+// calls the function again with the claim.
+func RequireClaim(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) (fetched bool, err error) {
+	xr := req.GetObserved().GetComposite().GetResource()
+	m, err := identityOf(xr)
+	if err != nil || m.Namespace != "" {
+		return err == nil, err
+	}
+	ref, err := claimRefOf(xr)
+	if err != nil {
+		return false, err
+	}
+	if !request.HasCapability(req, fnv1.Capability_CAPABILITY_REQUIRED_RESOURCES) {
+		// Crossplane would take the response as final, and delete all composed resources.
+		return false, errors.New("claims need a version of Crossplane that supports required resources")
+	}
+	rsp.Requirements = &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{requirementClaim: {
+		ApiVersion: ref.APIVersion, Kind: ref.Kind, Namespace: ptr.To(ref.Namespace), Match: &fnv1.ResourceSelector_MatchName{MatchName: ref.Name},
+	}}}
+	_, fetched = req.GetRequiredResources()[requirementClaim]
+	return fetched, nil
+}
+
 // crossplaneFields are the fields that Crossplane adds to the spec of composite resources and
 // claims (package xcrd of crossplane-runtime v2.4).
 var crossplaneFields = []string{
@@ -42,30 +66,6 @@ func OwnSpec(obj *structpb.Struct) *structpb.Struct {
 		}
 	}
 	return out
-}
-
-// RequireClaim adds a requirement for the claim of a cluster-scoped composite resource. It returns
-// false if the request does not have the claim yet. Then the response is complete, and Crossplane
-// calls the function again with the claim.
-func RequireClaim(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) (known bool, err error) {
-	xr := req.GetObserved().GetComposite().GetResource()
-	m, err := identityOf(xr)
-	if err != nil || m.Namespace != "" {
-		return err == nil, err
-	}
-	ref, err := claimRefOf(xr)
-	if err != nil {
-		return false, err
-	}
-	if !request.HasCapability(req, fnv1.Capability_CAPABILITY_REQUIRED_RESOURCES) {
-		// Crossplane would take the response as final, and delete all composed resources.
-		return false, errors.New("claims need a version of Crossplane that supports required resources")
-	}
-	rsp.Requirements = &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{requirementClaim: {
-		ApiVersion: ref.APIVersion, Kind: ref.Kind, Namespace: ptr.To(ref.Namespace), Match: &fnv1.ResourceSelector_MatchName{MatchName: ref.Name},
-	}}}
-	_, known = req.GetRequiredResources()[requirementClaim]
-	return known, nil
 }
 
 // A reference to a claim or to a composite resource.
@@ -108,7 +108,8 @@ func claimRefOf(xr *structpb.Struct) (reference, error) {
 	return *ref, nil
 }
 
-// subjectOfClaim returns the subject of a cluster-scoped composite resource.
+// subjectOfClaim returns the claim of a cluster-scoped composite resource as a Subject. It verifies
+// that the two objects refer to each other.
 func subjectOfClaim(xr *structpb.Struct, m Meta, required map[string][]*structpb.Struct) (Subject, error) {
 	ref, err := claimRefOf(xr)
 	if err != nil {
@@ -135,10 +136,11 @@ func subjectOfClaim(xr *structpb.Struct, m Meta, required map[string][]*structpb
 		// Anyone who can create a composite resource can refer to any claim.
 		return Subject{}, fmt.Errorf("claim: spec.resourceRef does not refer to this composite resource, %q", m.Name)
 	}
-	s := Subject{UID: c.UID, Labels: c.Labels, Composite: m.UID, newest: c.Generation, claim: statusOf(items[0]).ConditionedStatus,
+	s := Subject{UID: c.UID, Labels: c.Labels, Composite: m.UID, claimGeneration: c.Generation, claim: statusOf(items[0]).ConditionedStatus,
 		claimPaused: c.Annotations[annotationPaused] == "true"}
 	s.Namespace, s.Name = c.Namespace, c.Name
-	if s.ClaimDiffers = !proto.Equal(OwnSpec(xr), OwnSpec(items[0])); !s.ClaimDiffers {
+	s.ClaimDiffers = !proto.Equal(OwnSpec(xr), OwnSpec(items[0]))
+	if !s.ClaimDiffers {
 		s.Generation = c.Generation
 	}
 	return s, nil

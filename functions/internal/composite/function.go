@@ -57,12 +57,12 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 	if req.GetInput() != nil {
 		return errors.New("cannot use input: this function has no input")
 	}
-	known, err := RequireClaim(req, rsp)
+	claimFetched, err := RequireClaim(req, rsp)
 	if err != nil {
 		return fmt.Errorf("cannot compose resources: composite: %w", err)
 	}
-	if !known {
-		return nil
+	if !claimFetched {
+		return nil // Crossplane calls the function again with the claim.
 	}
 
 	in := Input{
@@ -88,7 +88,7 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 		return err
 	}
 	if len(c.Requirements) > 0 {
-		maps.Copy(c.Requirements, rsp.GetRequirements().GetResources()) // The claim.
+		maps.Copy(c.Requirements, rsp.GetRequirements().GetResources()) // Keep the requirement for the claim.
 		rsp.Requirements = &fnv1.Requirements{Resources: c.Requirements}
 	}
 	c.SetConditions(rsp)

@@ -42,8 +42,8 @@ func TestSettle(t *testing.T) {
 		Subject
 		want any
 	}{
-		{reason: "The claim has a newer generation.", Subject: Subject{ClaimDiffers: true, newest: 2}, want: 1.0},
-		{reason: "The composite resource does not have the spec of the newest generation.", Subject: Subject{ClaimDiffers: true, newest: 1}},
+		{reason: "The claim has a newer generation.", Subject: Subject{ClaimDiffers: true, claimGeneration: 2}, want: 1.0},
+		{reason: "The composite resource does not have the spec of the newest generation.", Subject: Subject{ClaimDiffers: true, claimGeneration: 1}},
 	} {
 		xr, err := structpb.NewStruct(map[string]any{"status": map[string]any{"observedGeneration": 1,
 			"conditions": []any{said("DatabaseReady", "False", "Available", "")}}})

@@ -45,11 +45,11 @@ func statusOf(obj *structpb.Struct) xpv2.ManagedResourceStatus {
 
 // differsFrom reports whether a status has a different condition of this type.
 func (d Condition) differsFrom(s xpv2.ConditionedStatus) bool {
-	is := s.GetCondition(xpv2.ConditionType(d.Type))
-	return is.Reason != "" && (is.Status != d.Status || string(is.Reason) != d.Reason || is.Message != d.Message)
+	current := s.GetCondition(xpv2.ConditionType(d.Type))
+	return current.Reason != "" && (current.Status != d.Status || string(current.Reason) != d.Reason || current.Message != d.Message)
 }
 
-// PreviousStatus returns the current status of a composite resource without the fields of Crossplane.
+// PreviousStatus returns the status that an earlier call wrote, without Crossplane's own fields.
 func PreviousStatus(xr *structpb.Struct, subject Subject) map[string]any {
 	out := map[string]any{}
 	for k, v := range xr.GetFields()["status"].GetStructValue().AsMap() {

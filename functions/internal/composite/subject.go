@@ -50,8 +50,7 @@ type Subject struct {
 	// Composite is the UID of the composite resource, which controls the composed resources.
 	Composite types.UID
 
-	// newest is the generation of the claim.
-	newest int64
+	claimGeneration int64
 	// claim has the conditions of the claim.
 	claim xpv2.ConditionedStatus
 	// claimPaused is true while Crossplane does not update the claim.
@@ -73,11 +72,10 @@ func SubjectOf(xr *structpb.Struct, required map[string][]*structpb.Struct) (Sub
 	}, nil
 }
 
-// Previous returns the previous observedGeneration if it is still valid, else 0. While the claim
-// differs, the newest generation of the claim is not valid, because the composite resource has
-// another spec.
+// Previous returns an earlier observedGeneration if it can still be reported, else 0. The claim's
+// current generation cannot be reported while the composite resource has another spec.
 func (s Subject) Previous(observed int64) int64 {
-	if s.ClaimDiffers && observed >= s.newest {
+	if s.ClaimDiffers && observed >= s.claimGeneration {
 		return 0
 	}
 	return observed

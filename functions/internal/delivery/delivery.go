@@ -76,12 +76,12 @@ func SelectKeys(items []openbaov1alpha1.DataItem, keys ...string) []openbaov1alp
 	return out
 }
 
-// StoredCondition is True when the KV secret has the desired values. It has the message waiting
+// StoredCondition is True when the KV secret has the desired values. It has the waitingMessage
 // until the provider has tried to create the KV secret.
-func (d *Delivery) StoredCondition(conditionType, waiting string) composite.Condition {
+func (d *Delivery) StoredCondition(conditionType, waitingMessage string) composite.Condition {
 	c := d.BaoSecret.Condition(conditionType, openbaov1alpha1.TypeKVSecretReady, xpv2.TypeReady, xpv2.TypeSynced)
 	if d.BaoSecret.Conditions.None() || c.Reason == string(xpv2.ReasonCreating) {
-		return composite.Waiting(conditionType, "%s", waiting)
+		return composite.Waiting(conditionType, "%s", waitingMessage)
 	}
 	return c
 }

@@ -23,7 +23,7 @@ const APIVersion = "external-secrets.io/v1"
 // KV secret was written.
 const annotationCreated = "terdut.ryuvia.com/kv-version-created"
 
-// refreshInterval has the format of External Secrets, which would otherwise change the value.
+// refreshInterval is in canonical form, because External Secrets would rewrite "1h".
 const refreshInterval = "1h0m0s"
 
 // Messages of External Secrets 0.16 to 1.3. All failures have the same reason, so only the message
@@ -163,8 +163,8 @@ func (d *Delivery) empty() bool {
 }
 
 // DeliveredCondition is True when the Secret has the desired version of the KV secret. It has the
-// message waiting until External Secrets reports a result.
-func (d *Delivery) DeliveredCondition(ct, waiting string) composite.Condition {
+// waitingMessage until External Secrets reports a result.
+func (d *Delivery) DeliveredCondition(ct, waitingMessage string) composite.Condition {
 	es := d.ExternalSecret
 	store := fmt.Sprintf("%s %q", d.store.Kind, d.store.Name)
 	advice := fmt.Sprintf("External Secrets retries. The cause is in the events of %s. The store must be Ready, have the server, namespace and "+
@@ -173,7 +173,7 @@ func (d *Delivery) DeliveredCondition(ct, waiting string) composite.Condition {
 	case es.Ready():
 		return composite.Available(ct)
 	case ready.Status == "":
-		return composite.Waiting(ct, "%s", waiting)
+		return composite.Waiting(ct, "%s", waitingMessage)
 	case d.empty():
 		return composite.False(ct, v1alpha1.ReasonSyncFailed, "%s: the KV secret %q is empty. %s", store, d.Path, advice)
 	case ready.Status != corev1.ConditionFalse:

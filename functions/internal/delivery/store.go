@@ -12,6 +12,10 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
+// The access method decides through which store External Secrets reads OpenBao. Shared uses an
+// existing store. Namespace and Kubernetes use a composed SecretStore, which can read the KV
+// secrets of one namespace or of one Tenant.
+
 const (
 	// StoreKind is the kind of a store of one namespace.
 	StoreKind = "SecretStore"

@@ -37,6 +37,41 @@ var (
 
 func (p problem) waits() bool { return slices.Contains(waiting, p.Reason) }
 
+// rootCause searches the object and its composed resources for the condition that best explains why
+// the object is not Ready.
+func rootCause(o *objects.Object) problem {
+	own := ownProblem(o)
+	if o.GetDeletionTimestamp() != nil && own.waits() {
+		own.Reason = string(xpv2.ReasonDeleting)
+	}
+	if own.Type == objects.Synced && o.IsComposite() {
+		return own
+	}
+	// A resource that is in use only waits for the deletion of another one, so it comes last.
+	var causes, inUse []problem
+	for _, composed := range o.Composed {
+		switch p := rootCause(composed); {
+		case composed.IsReady() && composed.GetDeletionTimestamp() == nil, p.waits(): // Not a cause.
+		case p.Reason == string(postgresqlv1alpha1.ReasonInUse):
+			inUse = append(inUse, p)
+		default:
+			causes = append(causes, p)
+		}
+	}
+	causes = append(causes, inUse...)
+	// The condition of a composite resource is often a copy. Find its source, best match first.
+	for _, isSource := range []func(problem) bool{
+		func(p problem) bool { return p.Reason == own.Reason && p.Message == own.Message },
+		func(p problem) bool { return p.Reason == own.Reason },
+		func(problem) bool { return slices.Contains(indirect, own.Reason) },
+	} {
+		if i := slices.IndexFunc(causes, isSource); i >= 0 {
+			return causes[i]
+		}
+	}
+	return own
+}
+
 // ownProblem returns the condition of the object itself that explains best why it is not Ready.
 func ownProblem(o *objects.Object) problem {
 	conditions := append([]metav1.Condition{o.Condition(objects.Ready), o.Condition(objects.Synced)}, o.Conditions()...)
@@ -62,40 +97,6 @@ func ownProblem(o *objects.Object) problem {
 		}
 	}
 	return found
-}
-
-// rootCause returns the condition in the tree that explains best why the object is not Ready.
-func rootCause(o *objects.Object) problem {
-	own := ownProblem(o)
-	if o.GetDeletionTimestamp() != nil && own.waits() {
-		own.Reason = string(xpv2.ReasonDeleting)
-	}
-	if own.Type == objects.Synced && o.IsComposite() {
-		return own
-	}
-	// A resource that is in use only waits for the deletion of another one, so it comes last.
-	var causes, inUse []problem
-	for _, composed := range o.Composed {
-		switch p := rootCause(composed); {
-		case composed.IsReady() && composed.GetDeletionTimestamp() == nil, p.waits():
-		case p.Reason == string(postgresqlv1alpha1.ReasonInUse):
-			inUse = append(inUse, p)
-		default:
-			causes = append(causes, p)
-		}
-	}
-	causes = append(causes, inUse...)
-	// The condition of a composite resource is often a copy. Find its source.
-	for _, isSource := range []func(problem) bool{
-		func(p problem) bool { return p.Reason == own.Reason && p.Message == own.Message },
-		func(p problem) bool { return p.Reason == own.Reason },
-		func(problem) bool { return slices.Contains(indirect, own.Reason) },
-	} {
-		if i := slices.IndexFunc(causes, isSource); i >= 0 {
-			return causes[i]
-		}
-	}
-	return own
 }
 
 // specific returns the condition that a summary such as Available repeats, or the condition itself.

@@ -30,7 +30,7 @@ type Explanation struct {
 	Ready     bool   `json:"ready"`
 	// Reason of the problem. It is empty if there is none.
 	Reason string `json:"reason,omitempty"`
-	// Since is when the object stopped to be Ready, or when its deletion started.
+	// Since is when the object stopped being Ready, or when its deletion started.
 	Since *metav1.Time `json:"since,omitempty"`
 	// Source is the object that reports the problem.
 	Source  string `json:"source,omitempty"`
@@ -49,7 +49,7 @@ type Explanation struct {
 	age time.Duration
 }
 
-// Explain explains an object.
+// Explain finds the root cause of an object's problem, its impact and the next step.
 func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now time.Time) *Explanation {
 	x := &Explanation{
 		Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName(),
@@ -91,8 +91,8 @@ func warning(o *objects.Object) (problem, bool) {
 	return problem{}, false
 }
 
-// since returns when the object stopped to be Ready, or when its deletion started. It returns nil if
-// that is unknown.
+// since returns when the object stopped being Ready, or when its deletion started. It returns nil
+// if that is unknown.
 func since(o *objects.Object, p problem) *metav1.Time {
 	if t := o.GetDeletionTimestamp(); t != nil {
 		return t
@@ -102,7 +102,7 @@ func since(o *objects.Object, p problem) *metav1.Time {
 			return &c.LastTransitionTime
 		}
 	}
-	// A Ready object with a new spec stopped to be Ready at an unknown time.
+	// A Ready object with a new spec stopped being Ready at an unknown time.
 	if t := o.GetCreationTimestamp(); !t.IsZero() && o.Condition(objects.Ready).Status != metav1.ConditionTrue {
 		return &t
 	}
@@ -124,7 +124,7 @@ func (x *Explanation) advise(p problem) {
 	}
 	x.URL = reasons.Page(cmp.Or(e.Link, "reference/reasons.md#"+table.Anchor()))
 	switch {
-	case x.deleting || !p.waits():
+	case x.deleting || !p.waits(): // Keep the catalogue's advice.
 	case x.age > gracePeriod:
 		x.URL = reasons.Page("troubleshooting.md#everything-waits")
 	default:

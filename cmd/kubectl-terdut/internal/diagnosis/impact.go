@@ -60,8 +60,10 @@ func loginImpact(o *objects.Object, p problem) (impact, string) {
 	login, db := o.Condition(v1alpha1.TypeLoginVerified), o.Find(postgresqlv1alpha1.PGDatabaseKind)
 	// The provider does not verify the login while it does not run, cannot reconcile the object, or
 	// does not know whether the server is the right one.
-	unverified := p.object.GetKind() == "Provider" || db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse ||
-		slices.Contains([]string{string(postgresqlv1alpha1.ReasonIdentityChanged), string(postgresqlv1alpha1.ReasonRestoredCopy)}, p.Reason)
+	providerDown := p.object.GetKind() == "Provider"
+	notSynced := db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse
+	serverInDoubt := slices.Contains([]string{string(postgresqlv1alpha1.ReasonIdentityChanged), string(postgresqlv1alpha1.ReasonRestoredCopy)}, p.Reason)
+	unverified := providerDown || notSynced || serverInDoubt
 	switch {
 	case p.Reason == string(postgresqlv1alpha1.ReasonDataLost) && p.object.GetKind() == postgresqlv1alpha1.PGDatabaseKind:
 		return impactFailing, "Applications probably fail: the provider does not find the database on the server."

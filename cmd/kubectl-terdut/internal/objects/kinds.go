@@ -71,7 +71,7 @@ var Kinds = []Kind{
 // Composites returns the kinds of composite resources.
 func Composites() []Kind { return Kinds[:4] }
 
-// CompositesNamed returns the composite resources of all kinds that have a name.
+// CompositesNamed returns the composite resources of all kinds that have the given name.
 func CompositesNamed(ctx context.Context, kube client.Reader, namespace, name string) (out []*Object, _ error) {
 	for _, k := range Composites() {
 		if o, err := Get(ctx, kube, k.GroupVersionKind, namespace, name); err == nil {
@@ -83,7 +83,7 @@ func CompositesNamed(ctx context.Context, kube client.Reader, namespace, name st
 	return out, nil
 }
 
-// IsAbsent reports whether the cluster does not have an object, or not even its kind.
+// IsAbsent reports whether an error means that the object or its kind does not exist.
 func IsAbsent(err error) bool { return kerrors.IsNotFound(err) || meta.IsNoMatchError(err) }
 
 // Reasons returns the reasons that the object's kind can have.

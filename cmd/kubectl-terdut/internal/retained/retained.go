@@ -45,9 +45,9 @@ type Item struct {
 	// Bytes is nil if the size is unknown.
 	Bytes *int64 `json:"bytes,omitempty"`
 
-	// Remove deletes it. It reports whether a role stays, because it is needed elsewhere. It is nil if
-	// the provider has not marked the data as retained. That it has no object is no proof then: a
-	// restored copy of a cluster does not have the newer objects of the original.
+	// Remove deletes the item. It reports whether a role was kept because it is needed elsewhere.
+	// It is nil unless the provider has marked the data as retained. A missing owner is not enough:
+	// a cluster restored from a backup lacks the newer objects of the original.
 	Remove func(context.Context) (roleKept bool, err error) `json:"-"`
 }
 
@@ -63,8 +63,10 @@ type Finder struct {
 	Out, ErrOut io.Writer
 	Incomplete  bool
 
+	// controlPlane is the UID of the namespace kube-system, which identifies this cluster.
 	controlPlane string
-	// existing is nil in a restored copy of a cluster, which lacks the newer objects of the original.
+	// existing lists the UIDs of live owners. It is nil in a cluster restored from a backup, where
+	// that list would be incomplete.
 	existing postgresql.Existing
 }
 
@@ -124,42 +126,44 @@ func (f *Finder) existingUIDs(ctx context.Context) (map[string]bool, error) {
 }
 
 func (f *Finder) databases(ctx context.Context) ([]Item, error) {
-	i, err := f.postgres(ctx)
-	if err != nil || i == nil {
+	server, err := f.postgres(ctx)
+	if err != nil || server == nil {
 		return nil, err
 	}
-	defer i.Close() // Remove can still use it.
-	retained, err := i.Retained(ctx, f.controlPlane, f.existing)
+	defer server.Close() // Remove can still use it.
+	retained, err := server.Retained(ctx, f.controlPlane, f.existing)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list retained databases: %w", err)
 	}
 	out := make([]Item, 0, len(retained))
 	for _, r := range retained {
-		l := Item{Kind: KindDatabase, Name: r.Database, Owner: r.Owner.Namespace + "/" + r.Owner.Name, Since: metav1.NewTime(r.Since)}
+		item := Item{Kind: KindDatabase, Name: r.Database, Owner: r.Owner.Namespace + "/" + r.Owner.Name, Since: metav1.NewTime(r.Since)}
 		if r.Database == "" {
-			l.Kind, l.Name = KindRole, r.Role
+			item.Kind, item.Name = KindRole, r.Role
 		}
 		if r.Size >= 0 {
-			l.Bytes = &r.Size
+			item.Bytes = &r.Size
 		}
 		if !r.Since.IsZero() {
-			l.Remove = func(ctx context.Context) (bool, error) { return f.drop(ctx, i, r) }
+			item.Remove = func(ctx context.Context) (bool, error) { return f.drop(ctx, server, r) }
 		}
-		out = append(out, l)
+		out = append(out, item)
 	}
 	return out, nil
 }
 
 // drop drops a retained database and its roles.
-func (f *Finder) drop(ctx context.Context, i *postgresql.Instance, r postgresql.RetainedDatabase) (roleKept bool, err error) {
+func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgresql.RetainedDatabase) (roleKept bool, err error) {
 	// The owner can have taken it back in the meantime, with a new managed resource.
-	same := func(now postgresql.RetainedDatabase) bool { return now.Names == r.Names && now.Owner == r.Owner }
-	if now, err := i.Retained(ctx, f.controlPlane, nil); err != nil || !slices.ContainsFunc(now, same) {
+	same := func(current postgresql.RetainedDatabase) bool {
+		return current.Names == r.Names && current.Owner == r.Owner
+	}
+	if current, err := server.Retained(ctx, f.controlPlane, nil); err != nil || !slices.ContainsFunc(current, same) {
 		return false, cmp.Or(err, errNotRetained)
 	}
 	reservation := postgresql.Reservation{Names: postgresql.Names{Database: cmp.Or(r.Database, r.Role), Role: r.Role, Second: r.Second}, Owner: r.Owner}
 	if r.Database != "" {
-		if err := i.DropDatabase(ctx, reservation, false); err != nil {
+		if err := server.DropDatabase(ctx, reservation, false); err != nil {
 			return false, err
 		}
 	}
@@ -167,7 +171,7 @@ func (f *Finder) drop(ctx context.Context, i *postgresql.Instance, r postgresql.
 		if role.Role == "" {
 			continue
 		}
-		kept, err := i.DropRole(ctx, role)
+		kept, err := server.DropRole(ctx, role)
 		if err != nil {
 			return false, err
 		}
@@ -201,19 +205,19 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 		if v, ok := all[path].Current(); ok {
 			written = v.Created.Time
 		}
-		l := Item{Kind: KindKVSecret, Name: mount + "/" + path, Owner: tags[openbao.TagOwner], Since: metav1.NewTime(written)}
+		item := Item{Kind: KindKVSecret, Name: mount + "/" + path, Owner: tags[openbao.TagOwner], Since: metav1.NewTime(written)}
 		if tags[openbao.TagRetained] != "" {
-			l.Remove = func(ctx context.Context) (bool, error) {
+			item.Remove = func(ctx context.Context) (bool, error) {
 				// A new object can have taken it over in the meantime.
-				if now, err := bao.ReadMetadata(ctx, mount, path); err != nil || !maps.Equal(now.CustomMetadata, tags) {
+				if current, err := bao.ReadMetadata(ctx, mount, path); err != nil || !maps.Equal(current.CustomMetadata, tags) {
 					return false, cmp.Or(err, errNotRetained)
 				}
 				return false, bao.DeleteMetadata(ctx, mount, path)
 			}
 		} else if f.existing == nil || uids[tags[openbao.TagOwnerUID]] || uids[tags[openbao.TagHolder]] {
-			continue
+			continue // It may still be in use.
 		}
-		out = append(out, l)
+		out = append(out, item)
 	}
 	return out, nil
 }

@@ -1,5 +1,5 @@
 // Package secretcontract composes the SecretCheck of a SecretContract, and the resources that
-// create its Secret if it has a provision. The conditions of the SecretCheck become those of the
+// create its Secret if spec.provision is set. The conditions of the SecretCheck become those of the
 // contract.
 //
 // The result of a SecretCheck counts only if it is about the current generation of the contract and
@@ -27,16 +27,16 @@ import (
 // ResourceCheck is the composition resource name of the SecretCheck.
 const ResourceCheck = "check"
 
-// fields of a contract's spec that are copied to its check.
-var fields = []string{"secretRef", "requiredKeys", "externalSecretRef", "workloadRefs", "injection", "rotation", "policy", "checkRequest"}
+// copiedFields go from a contract's spec to its SecretCheck.
+var copiedFields = []string{"secretRef", "requiredKeys", "externalSecretRef", "workloadRefs", "injection", "rotation", "policy", "checkRequest"}
 
 // undelivered are the reasons for a missing Secret that was not delivered.
 var undelivered = []string{
 	string(contract.ReasonSecretNotFound), string(contract.ReasonExternalSecretNotFound), string(contract.ReasonExternalSecretNotReady),
 }
 
-// conditions that are copied from the check, in this order.
-var conditions = []xpv2.ConditionType{
+// copiedConditions go from the SecretCheck to its contract, in this order.
+var copiedConditions = []xpv2.ConditionType{
 	secretsv1alpha1.TypeSecretExists, secretsv1alpha1.TypeKeysValid, secretsv1alpha1.TypeExternalSecretReady,
 	secretsv1alpha1.TypeWorkloadsConfigured, secretsv1alpha1.TypeRotationPolicySatisfied, secretsv1alpha1.TypeSatisfied,
 	secretsv1alpha1.TypeWorkloadsCurrent,
@@ -67,7 +67,8 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	c := composeCheck(b, rawSpec, p)
 	provisioned := composite.Condition{Type: v1alpha1.TypeProvisioned, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNotConfigured}
 	if p != nil {
-		provisioned = p.compose(c.Conditions.If(c.Ready()).Status.ConditionedStatus)
+		checkResult := c.Conditions.If(c.Ready()).Status.ConditionedStatus
+		provisioned = p.compose(checkResult)
 	}
 	if b.Err != nil {
 		return nil, b.Err
@@ -91,7 +92,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *check {
 	c := composite.Get[checkSpec, secretsv1alpha1.SecretCheckStatus](b, ResourceCheck, secretsv1alpha1.SecretCheckGroupVersionKind)
 	c.GenerateName = true
-	forProvider := composite.Pick(spec, fields...).AsMap()
+	forProvider := composite.Pick(spec, copiedFields...).AsMap()
 	forProvider["contractGeneration"] = b.Subject.Generation
 	if b.Subject.ClaimDiffers {
 		forProvider["contractGeneration"] = b.Subject.Previous(c.Spec.ForProvider.ContractGeneration)
@@ -115,7 +116,7 @@ func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *ch
 // hasResult reports whether a check has a result for the generation of the contract and its current
 // spec.
 func hasResult(c *check, generation int64) bool {
-	for _, t := range conditions {
+	for _, t := range copiedConditions {
 		if _, current := c.Conditions.Get(t); !current {
 			return false
 		}
@@ -131,8 +132,8 @@ func paused(c *check) bool {
 
 // resultConditions returns the conditions of a check that has a result.
 func resultConditions(c *check, provisioned composite.Condition) []composite.Condition {
-	out := make([]composite.Condition, 0, len(conditions))
-	for _, t := range conditions {
+	out := make([]composite.Condition, 0, len(copiedConditions))
+	for _, t := range copiedConditions {
 		result := c.Status.GetCondition(t)
 		condition := composite.Condition{Type: string(t), Status: result.Status, Reason: string(result.Reason), Message: result.Message}
 		switch {
@@ -169,8 +170,8 @@ func unknownConditions(c *check, subject composite.Subject) []composite.Conditio
 	case c.Exists && c.Metadata.DeletionTimestamp == "" && !c.UpToDate && c.Spec.ForProvider.ContractGeneration == subject.Generation:
 		message = c.String() + " has another spec than this contract, because a user or controller has changed it. Delete it, so that it is created again."
 	}
-	out := make([]composite.Condition, 0, len(conditions))
-	for _, t := range conditions {
+	out := make([]composite.Condition, 0, len(copiedConditions))
+	for _, t := range copiedConditions {
 		out = append(out, composite.Condition{Type: string(t), Status: corev1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked, Message: message})
 	}
 	return out

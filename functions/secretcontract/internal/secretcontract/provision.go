@@ -152,7 +152,7 @@ func secretAvailability(result xpv2.ConditionedStatus) (available, taken bool) {
 func (p *provision) composeStore() (v1alpha1.SecretStoreReference, bool) {
 	method := p.Method(p.spec.SecretStoreRef)
 	if method != openbaov1alpha1.AccessShared {
-		// Contracts use the method Namespace in place of Kubernetes.
+		// Contracts do not support the access method Kubernetes, and fall back to Namespace.
 		p.store.ComposeForNamespace(p.KV())
 		return p.store.Reference(), method != "" && p.store.Ready()
 	}

@@ -20,6 +20,10 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
 
+// The access method decides how External Secrets reads a Tenant's credentials from OpenBao. Shared
+// uses an existing store. Namespace composes a SecretStore that can read the KV secrets of the
+// namespace. Kubernetes composes one with a policy and a role for this Tenant only.
+
 // accessGroup has Policy and KubernetesAuthRole. Importing their Go types would add a Terraform
 // provider to the binary, so this file declares the fields that it owns.
 var accessGroup = schema.GroupVersion{Group: "access.openbao.terdut.ryuvia.com", Version: "v1alpha1"}
@@ -162,8 +166,9 @@ var exactMount = regexp.MustCompile(`^[A-Za-z0-9._/-]+$`)
 // policyPaths returns the paths that the policy allows to read: data and metadata of the KV secret.
 // It returns nothing if a policy cannot allow these alone.
 //
-// Only the mount comes from the status of the BaoSecret, which others may be able to write. Without
-// a segment data or metadata, it cannot begin with a KV secret of another namespace.
+// The mount comes from the status of the BaoSecret, which other users may be able to write. A
+// forged mount such as kv/data/tenants/other would reach into another namespace, so the segments
+// data and metadata are rejected.
 func (t *tenant) policyPaths() []string {
 	mount := t.credential.KV().Mount
 	reserved := func(segment string) bool { return segment == "data" || segment == "metadata" }
@@ -233,7 +238,7 @@ func (t *tenant) accessCondition() composite.Condition {
 		return composite.Available(ct)
 	case t.accessMethod() != openbaov1alpha1.AccessKubernetes:
 		return a.namespaceStore.NamespaceCondition(ct)
-	case mount == "":
+	case mount == "": // The BaoSecret has not reported it yet.
 	case t.policyPaths() == nil:
 		c = composite.False(ct, v1alpha1.ReasonPathNotExact, "An OpenBao policy cannot allow only the KV secret %q: "+
 			"the mount must have only letters, digits and . _ / -, and no segment data or metadata.", mount+"/"+t.credential.Path)

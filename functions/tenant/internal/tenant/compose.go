@@ -30,9 +30,36 @@ type tenant struct {
 	access     access
 	logins     []*additionalLogin
 
-	// rotationWaits says why a requested rotation has not started.
-	rotationWaits string
-	requirements  map[string]*fnv1.ResourceSelector
+	// rotationWaitMessage says why a requested rotation has not started.
+	rotationWaitMessage string
+	requirements        map[string]*fnv1.ResourceSelector
+}
+
+// Compose returns the composed resources, the status and the conditions of a Tenant.
+func Compose(in composite.Input) (*composite.Composition, error) {
+	t, err := newTenant(in)
+	if err != nil {
+		return nil, fmt.Errorf("composite: %w", err)
+	}
+
+	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
+	// changes nothing on the server until then.
+	t.composeDatabase()
+	t.planRotation()
+	if t.credential.BaoSecret.Exists || t.preflightPassed() {
+		t.credential.store()
+	}
+	t.composeAccess()
+	// The first delivery waits for the wanted store. An existing ExternalSecret is kept.
+	if t.credential.ExternalSecret.Exists || t.databaseProvisioned() && t.access.ready {
+		t.credential.deliver()
+	}
+	logins := t.composeLogins()
+	t.composeRemovedLogins()
+	if t.Err != nil {
+		return nil, t.Err
+	}
+	return t.report(logins)
 }
 
 // newTenant parses a composite resource and its composed resources.
@@ -54,37 +81,10 @@ func newTenant(in composite.Input) (*tenant, error) {
 	return t, nil
 }
 
-// Compose returns the composed resources, the status and the conditions of a Tenant.
-func Compose(in composite.Input) (*composite.Composition, error) {
-	t, err := newTenant(in)
-	if err != nil {
-		return nil, fmt.Errorf("composite: %w", err)
-	}
-
-	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
-	// changes nothing on the server until then.
-	t.composeDatabase()
-	t.planRotation()
-	if t.credential.BaoSecret.Exists || t.preflightPassed() {
-		t.credential.store()
-	}
-	t.composeAccess()
-	// The first delivery waits for the wanted store. An existing Secret is delivered meanwhile.
-	if t.credential.ExternalSecret.Exists || t.databaseProvisioned() && t.access.ready {
-		t.credential.deliver()
-	}
-	logins := t.composeLogins()
-	t.composeRemovedLogins()
-	if t.Err != nil {
-		return nil, t.Err
-	}
-	return t.report(logins)
-}
-
 // preflightPassed reports whether the credential can be created: the preflight checks were
 // successful, and the connection settings are known.
 func (t *tenant) preflightPassed() bool {
-	_, known := t.consumer()
+	_, known := t.connectionSettings()
 	return known && t.database.Current().AreTrue(postgresqlv1alpha1.TypePreflightPassed)
 }
 

@@ -32,7 +32,7 @@ const (
 func (t *tenant) credentialCondition() composite.Condition {
 	c := t.credential.StoredCondition(v1alpha1.TypeCredentialReady, messageNoCredential)
 	if c.Status == corev1.ConditionTrue {
-		c.Message = t.rotationWaits
+		c.Message = t.rotationWaitMessage
 	}
 	return c
 }

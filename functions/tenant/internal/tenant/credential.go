@@ -67,7 +67,7 @@ func (c *credential) store() {
 	p := openbaov1alpha1.BaoSecretParameters{
 		Data: delivery.SelectKeys(c.BaoSecret.Spec.ForProvider.Data, ownedKeys...), DeletionPolicy: c.tenant.spec.DeletionPolicy,
 	}
-	if consumer, known := c.tenant.consumer(); known {
+	if consumer, known := c.tenant.connectionSettings(); known {
 		p.Data = c.data(consumer)
 	}
 	if len(p.Data) == 0 {
@@ -124,7 +124,7 @@ func (c *credential) loginIsCurrent() bool {
 func (c *credential) deliver() {
 	version := c.KV().KVVersion
 	switch {
-	case c.loginIsCurrent():
+	case c.loginIsCurrent(): // Deliver the newest version.
 	case c.PinnedVersion() != "":
 		version = commonv1alpha1.KVVersion{} // The Secret keeps its version.
 	case c.verified.Version > 0:

@@ -34,8 +34,8 @@ func getDatabase(b *composite.Builder) *pgDatabase {
 // composeDatabase composes the PGDatabase. It is ready after a login with the current password.
 func (t *tenant) composeDatabase() {
 	db := t.database
-	// Otherwise, the provider sets this annotation, and each update of a composed resource counts
-	// for Crossplane's throttling of the Tenant.
+	// Set the external name here to save an update by the provider. Crossplane throttles a Tenant
+	// whose composed resources change too often.
 	db.Annotations[composite.AnnotationExternalName] = *t.spec.Database
 	db.Owned = withoutAddedExtensions
 	db.Compose(databaseSpec{ProviderConfigRef: composite.ConfigRef(t.spec.InstanceRef.Name), ForProvider: databaseParameters{
@@ -66,9 +66,9 @@ func withoutAddedExtensions(observed, desired databaseSpec) databaseSpec {
 	return observed
 }
 
-// consumer returns the connection settings for applications, and whether the PGDatabase has
+// connectionSettings returns how applications connect, and whether the PGDatabase has
 // reported them.
-func (t *tenant) consumer() (postgresqlv1alpha1.ConsumerObservation, bool) {
+func (t *tenant) connectionSettings() (postgresqlv1alpha1.ConsumerObservation, bool) {
 	c := t.database.Status.AtProvider.Consumer
 	return c, c.Host != "" && c.Port > 0 && c.SSLMode != ""
 }

@@ -54,15 +54,16 @@ func (t *tenant) newLogin(entry v1alpha1.TenantLogin) *additionalLogin {
 // composeLogins composes the resources of the additional logins, and returns the condition
 // LoginsReady.
 func (t *tenant) composeLogins() composite.Condition {
-	users := map[string]int{t.credential.Secret: 1}
+	secretUses := map[string]int{t.credential.Secret: 1}
 	for _, l := range t.logins {
-		users[l.Secret]++
+		secretUses[l.Secret]++
 	}
 	conditions := make([]composite.Condition, len(t.logins))
 	for i, l := range t.logins {
-		conditions[i] = l.compose(users[l.Secret] > 1 && !l.ExternalSecret.Exists)
+		secretTaken := secretUses[l.Secret] > 1 && !l.ExternalSecret.Exists
+		conditions[i] = l.compose(secretTaken)
 	}
-	if c := composite.Cause(conditions, needUser...); c.Status != corev1.ConditionTrue {
+	if c := composite.Cause(conditions, userActionReasons...); c.Status != corev1.ConditionTrue {
 		return c
 	}
 	return composite.Available(v1alpha1.TypeLoginsReady)
@@ -82,13 +83,14 @@ func (l *additionalLogin) compose(secretTaken bool) composite.Condition {
 		return composite.Waiting(ct, messageNoLogins)
 	}
 
-	if _, known := t.consumer(); known || l.BaoSecret.Exists {
+	if _, known := t.connectionSettings(); known || l.BaoSecret.Exists {
 		l.store()
 	}
 	l.composeRole()
 	// The policy of the access method Kubernetes must include the KV secret of this login.
 	readable := t.access.ready && (t.accessMethod() != openbaov1alpha1.AccessKubernetes || t.access.policy.Ready())
-	if l.ExternalSecret.Exists || l.BaoSecret.Ready() && readable && !secretTaken && l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady) {
+	deliverable := l.BaoSecret.Ready() && readable && !secretTaken && l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady)
+	if l.ExternalSecret.Exists || deliverable {
 		l.deliver()
 	}
 	if l.role.Ready() && l.ExternalSecret.Ready() {
@@ -100,7 +102,7 @@ func (l *additionalLogin) compose(secretTaken bool) composite.Condition {
 		l.role.Condition(ct, postgresqlv1alpha1.TypeRoleReady, xpv2.TypeSynced, postgresqlv1alpha1.TypeLoginVerified),
 		l.DeliveredCondition(ct, messageNoLogins),
 	}, inProgress)
-	if c := composite.Cause(failures, needUser...); c.Status != corev1.ConditionTrue {
+	if c := composite.Cause(failures, userActionReasons...); c.Status != corev1.ConditionTrue {
 		c.Message = fmt.Sprintf("Login %q: %s", l.entry.Name, c.Message)
 		return c
 	}

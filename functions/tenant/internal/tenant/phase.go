@@ -11,9 +11,9 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// needUser are the reasons that a user or an administrator must resolve. An unreachable server is
-// not one of them.
-var needUser = []xpv2.ConditionReason{
+// userActionReasons are those that a user or an administrator must resolve. An unreachable server
+// is not one of them.
+var userActionReasons = []xpv2.ConditionReason{
 	v1alpha1.ReasonConflict,
 	postgresqlv1alpha1.ReasonDataLost,
 	postgresqlv1alpha1.ReasonExtensionFailed,
@@ -37,7 +37,7 @@ func (t *tenant) cause(conditions []composite.Condition) composite.Condition {
 	if !t.needsAccess() {
 		conditions = slices.DeleteFunc(slices.Clone(conditions), func(c composite.Condition) bool { return c.Type == v1alpha1.TypeAccessReady })
 	}
-	return composite.Cause(conditions, needUser...)
+	return composite.Cause(conditions, userActionReasons...)
 }
 
 // phase returns the progress of the tenant, or Conflict or Failed if a user must resolve the cause.
@@ -46,12 +46,12 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 	switch {
 	case cause.Reason == v1alpha1.ReasonConflict:
 		return v1alpha1.PhaseConflict
-	case slices.Contains(needUser, xpv2.ConditionReason(cause.Reason)):
+	case slices.Contains(userActionReasons, xpv2.ConditionReason(cause.Reason)):
 		return v1alpha1.PhaseFailed
 	}
-	facts, conditions := t.database.Status.AtProvider, t.database.Conditions
-	database := facts.DatabaseOID > 0 || conditions.WasTrue(postgresqlv1alpha1.TypeDatabaseReady)
-	role := database || facts.CredentialVersion.ID != "" || conditions.WasTrue(postgresqlv1alpha1.TypeRoleReady)
+	observed, conditions := t.database.Status.AtProvider, t.database.Conditions
+	databaseCreated := observed.DatabaseOID > 0 || conditions.WasTrue(postgresqlv1alpha1.TypeDatabaseReady)
+	roleCreated := databaseCreated || observed.CredentialVersion.ID != "" || conditions.WasTrue(postgresqlv1alpha1.TypeRoleReady)
 
 	switch {
 	case t.database.Ready() && t.credential.BaoSecret.Ready() && (t.access.ready || !t.needsAccess()) && t.credential.ExternalSecret.Ready():
@@ -60,9 +60,9 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 		return v1alpha1.PhaseCredentialProjected
 	case t.credential.ExternalSecret.Exists:
 		return v1alpha1.PhaseExternalSecretCreated
-	case database && t.extensionsInstalled():
+	case databaseCreated && t.extensionsInstalled():
 		return v1alpha1.PhaseDatabaseCreated
-	case role:
+	case roleCreated:
 		return v1alpha1.PhaseRoleCreated
 	case t.credential.KV().Version > 0:
 		return v1alpha1.PhaseCredentialCreated
@@ -70,9 +70,8 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 	return v1alpha1.PhasePlanned
 }
 
-// needsAccess reports whether the Tenant is ready only with the wanted access. If the spec sets no
-// access method, this is true only before the first delivery. So the Tenant stays ready when the
-// administrator's default changes.
+// needsAccess reports whether Ready depends on AccessReady. Without spec.access it does so only
+// until the first delivery, so that a new default access method does not make the Tenant unready.
 func (t *tenant) needsAccess() bool {
 	return t.spec.Access != nil || !t.credential.Written()
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
 
+// Rotations alternate between two PostgreSQL roles: the owner role and its "second login". The
+// unused role gets the new password. The other keeps working for a grace period, the overlap.
+
 // defaultOverlap is the default of spec.rotation.overlap.
 const defaultOverlap = 24 * time.Hour
 
@@ -45,28 +48,28 @@ func (t *tenant) planRotation() {
 		next.Trigger, next.ScheduledTime = spec.Trigger, nil
 	case !slot.IsZero() && !slot.After(t.in.Now):
 		next.ScheduledTime = &metav1.Time{Time: slot}
-		if t.rotationWaits = t.automaticRotationWaits(); t.rotationWaits != "" {
+		if t.rotationWaitMessage = t.automaticRotationWaits(); t.rotationWaitMessage != "" {
 			return
 		}
 	default:
 		return
 	}
 	var username string
-	if username, t.rotationWaits = t.nextUsername(); t.rotationWaits == "" {
+	if username, t.rotationWaitMessage = t.nextUsername(); t.rotationWaitMessage == "" {
 		c.username, c.rotation = username, next
 	}
 }
 
 // nextUsername returns the user name for a new password, or why the rotation must wait.
-func (t *tenant) nextUsername() (username, waits string) {
-	c, facts := t.credential, t.database.Status.AtProvider
+func (t *tenant) nextUsername() (username, waitMessage string) {
+	c, observed := t.credential, t.database.Status.AtProvider
 	stored, _ := c.BaoSecret.Conditions.Get(xpv2.TypeReady)
 	verified := c.loginIsCurrent() && t.database.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified) &&
 		c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced)
-	switch previous := facts.PreviousLogin; {
+	switch previous := observed.PreviousLogin; {
 	case !c.BaoSecret.Exists, t.overlap() == 0, stored.Reason == openbaov1alpha1.ReasonDataLost:
 		// There is no previous password to keep, so the user name is the one that worked last.
-		return t.roleOf(cmp.Or(facts.Login, c.username)), ""
+		return t.roleOf(cmp.Or(observed.Login, c.username)), ""
 	case previous != nil && previous.ValidUntil != nil:
 		return "", fmt.Sprintf("The rotation starts when the previous login %q ends, at %s. A shorter rotation.overlap ends it earlier.",
 			previous.Name, previous.ValidUntil.UTC().Format(time.RFC3339))

@@ -35,26 +35,29 @@ func (t *tenant) rotationTime() time.Time {
 	}
 	due := from.Add(r.Every.Duration)
 
-	window, length := v1alpha1.RotationWindow{Start: "00:00"}, 24*time.Hour
+	window, windowLength := v1alpha1.RotationWindow{Start: "00:00"}, 24*time.Hour
 	if r.Window != nil {
-		window, length = *r.Window, defaultWindow
+		window, windowLength = *r.Window, defaultWindow
 	}
 	if window.Duration != nil {
-		length = window.Duration.Duration
+		windowLength = window.Duration.Duration
 	}
 	start, _ := time.Parse("15:04", window.Start) // validate has checked it.
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(t.Subject.UID)) // It returns no error.
-	offset := time.Duration(h.Sum64() % uint64(length-slotLength)).Truncate(time.Second)
+	offset := time.Duration(h.Sum64() % uint64(windowLength-slotLength)).Truncate(time.Second)
 
-	first := t.in.Now.UTC()
-	if due.After(first) {
-		first = due.UTC()
+	earliest := t.in.Now.UTC()
+	if due.After(earliest) {
+		earliest = due.UTC()
 	}
-	for day := first.AddDate(0, 0, -1); ; day = day.AddDate(0, 0, 1) {
+	// Start a day earlier, because a window can span midnight.
+	for day := earliest.AddDate(0, 0, -1); ; day = day.AddDate(0, 0, 1) {
 		opens := time.Date(day.Year(), day.Month(), day.Day(), start.Hour(), start.Minute(), 0, 0, time.UTC)
 		slot := opens.Add(offset)
-		if !slot.Before(due) && t.in.Now.Before(slot.Add(slotLength)) && (len(window.Days) == 0 || slices.Contains(window.Days, opens.Weekday().String())) {
+		ended := !t.in.Now.Before(slot.Add(slotLength))
+		dayAllowed := len(window.Days) == 0 || slices.Contains(window.Days, opens.Weekday().String())
+		if !slot.Before(due) && !ended && dayAllowed {
 			return slot
 		}
 	}

@@ -60,21 +60,22 @@ func (t *tenant) secretTemplate() *delivery.Template {
 	if s == nil {
 		return nil
 	}
-	out := &delivery.Template{EngineVersion: "v2", MergePolicy: "Merge", Data: texts(s.Data)}
-	out.Metadata.Labels, out.Metadata.Annotations = texts(s.Labels), texts(s.Annotations)
+	out := &delivery.Template{EngineVersion: "v2", MergePolicy: "Merge", Data: stringMap(s.Data)}
+	out.Metadata.Labels, out.Metadata.Annotations = stringMap(s.Labels), stringMap(s.Annotations)
 	for k, v := range out.Data {
 		out.Data[k] = placeholder.ReplaceAllStringFunc(v, func(p string) string {
 			m := placeholder.FindStringSubmatch(p)
-			if m[2] == "" {
-				return "{{ " + placeholderNames[m[1]] + " }}"
+			name, filter := m[1], m[2]
+			if filter == "" {
+				return "{{ " + placeholderNames[name] + " }}"
 			}
-			return "{{ " + placeholderNames[m[1]] + " | " + placeholderFilters[m[2]] + " }}"
+			return "{{ " + placeholderNames[name] + " | " + placeholderFilters[filter] + " }}"
 		})
 	}
 	return out
 }
 
-func texts[V ~string](in map[string]V) map[string]string {
+func stringMap[V ~string](in map[string]V) map[string]string {
 	out := make(map[string]string, len(in))
 	for k, v := range in {
 		out[k] = string(v)

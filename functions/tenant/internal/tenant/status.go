@@ -32,7 +32,7 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 	if err != nil {
 		return nil, fmt.Errorf("cannot render status: %w", err)
 	}
-	// The type would omit 0, which tells clients that the status is not current.
+	// Set it in the map, because omitempty would drop 0. Zero marks the status as outdated.
 	fields["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, ready)
 	out := &composite.Composition{
 		Resources:    t.Resources,
@@ -42,7 +42,7 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 		Requirements: t.requirements,
 	}
 	out.Settle(xr, t.Subject)
-	// Settle can keep the previous status, but Retain must not stay when it is no longer true.
+	// Settle can keep the previous status, but an outdated Retain would hide a risk of data loss.
 	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
 		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
 	}
@@ -50,8 +50,8 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 }
 
 func (t *tenant) status(phase v1alpha1.TenantPhase) *v1alpha1.TenantStatus {
-	c, facts := t.credential, t.database.Status.AtProvider
-	consumer, known := t.consumer()
+	c, observed := t.credential, t.database.Status.AtProvider
+	consumer, known := t.connectionSettings()
 	if !known {
 		// Keep the previous connection settings.
 		port, _ := strconv.ParseInt(c.value(keyPort), 10, 32) // Zero is left out.
@@ -68,11 +68,11 @@ func (t *tenant) status(phase v1alpha1.TenantPhase) *v1alpha1.TenantStatus {
 		KVURL:          c.KV().URL,
 		DeletionPolicy: t.deletionPolicy(),
 	}
-	for _, e := range facts.Extensions {
+	for _, e := range observed.Extensions {
 		s.Extensions = append(s.Extensions, e.Name)
 	}
-	if created := t.createdTime(); !created.IsZero() && facts.Login != "" {
-		s.Credential = &v1alpha1.TenantCredential{Username: facts.Login, CreatedTime: &metav1.Time{Time: created}, Previous: facts.PreviousLogin}
+	if created := t.createdTime(); !created.IsZero() && observed.Login != "" {
+		s.Credential = &v1alpha1.TenantCredential{Username: observed.Login, CreatedTime: &metav1.Time{Time: created}, Previous: observed.PreviousLogin}
 		if at := t.rotationTime(); !at.IsZero() {
 			s.Credential.RotationTime = &metav1.Time{Time: at}
 		}

@@ -14,7 +14,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/types/known/structpb"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -56,11 +55,6 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 func cause(conditions []composite.Condition) composite.Condition {
 	counted := slices.DeleteFunc(slices.Clone(conditions), func(c composite.Condition) bool { return c.Type == v1alpha1.TypeDatabaseCredentialCurrent })
 	return composite.Cause(counted, v1alpha1.ReasonConflict)
-}
-
-// failed returns a condition with the status False.
-func failed(conditionType, reason, format string, args ...any) composite.Condition {
-	return composite.Condition{Type: conditionType, Status: corev1.ConditionFalse, Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
 // Composition resource names. Crossplane finds existing composed resources by these names, so they
@@ -185,11 +179,10 @@ type desired struct {
 	spec any
 }
 
-// compose adds a resource to the result. A resource that does not exist yet is only added if it is
-// allowed.
-func (c *composer) compose(resource string, d desired, allowed bool, ready func(*object) bool) {
+// compose adds a resource to the result if it exists already, or if canCreate is true.
+func (c *composer) compose(resource string, d desired, canCreate bool, ready func(*object) bool) {
 	o := c.observed[resource]
-	if o == nil && !allowed {
+	if o == nil && !canCreate {
 		c.missing = true
 		return
 	}

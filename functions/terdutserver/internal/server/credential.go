@@ -14,6 +14,8 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
+// This file restarts the replicas when the Secret with their database password changes.
+
 const (
 	// annotationRestart of the Pod template is the time of a change of the database's Secret. A new
 	// value restarts the replicas, because they read the Secret when they start.
@@ -63,7 +65,7 @@ func (s *server) composeCredential() error {
 		return nil
 	}
 	s.credential.secret = ref.Name
-	// The server does not depend on the result.
+	// The SecretCheck always counts as ready: credentialCondition reports its result.
 	s.compose(resourceCredential, desired{
 		name: s.generatedName(resourceCredential, s.subject.Name),
 		spec: map[string]any{"forProvider": map[string]any{
@@ -143,7 +145,7 @@ func (s *server) credentialCondition() composite.Condition {
 	case !c.checked:
 		return composite.Waiting(ct, messageCredential)
 	case c.missing():
-		return failed(ct, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
+		return composite.False(ct, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
 	case c.version == "":
 		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: string(c.exists.Reason), Message: c.exists.Message}
 	case !s.applied[resourceDeployment] || !s.deployment.rolledOut() || c.changedSince(s.deployment):

@@ -22,6 +22,9 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
+// This file turns spec.database into connection settings. The database is a Tenant, a cluster of
+// the Zalando or CloudNativePG operator, or a plain DSN.
+
 // Keys of the Secret of a Tenant, and of a cluster's user.
 const (
 	keyUsername = "username"
@@ -51,29 +54,6 @@ type database struct {
 	tenant *tenant
 }
 
-func databaseReady(c connection) database {
-	return database{ready: true, connection: c, condition: composite.Available(v1alpha1.TypeDatabaseReady)}
-}
-
-func databaseWaits(format string, args ...any) database {
-	return database{condition: composite.Waiting(v1alpha1.TypeDatabaseReady, format, args...)}
-}
-
-func databaseFailed(reason, format string, args ...any) database {
-	return database{condition: failed(v1alpha1.TypeDatabaseReady, reason, format, args...)}
-}
-
-func dsn(user, host string, port int32, database string, sslMode postgresqlv1alpha1.SSLMode) string {
-	u := url.URL{
-		Scheme: "postgres", Host: net.JoinHostPort(host, strconv.Itoa(int(port))), Path: "/" + database,
-		RawQuery: url.Values{"sslmode": {string(sslMode)}}.Encode(),
-	}
-	if user != "" {
-		u.User = url.User(user)
-	}
-	return u.String()
-}
-
 // resolveDatabase finds the database of the spec.
 func (s *server) resolveDatabase() (err error) {
 	switch d := s.spec.Database; {
@@ -87,6 +67,29 @@ func (s *server) resolveDatabase() (err error) {
 		err = errors.New("composite: spec.database: set exactly one of dsn, postgresClusterRef and tenantRef")
 	}
 	return err
+}
+
+func databaseReady(c connection) database {
+	return database{ready: true, connection: c, condition: composite.Available(v1alpha1.TypeDatabaseReady)}
+}
+
+func databaseWaits(format string, args ...any) database {
+	return database{condition: composite.Waiting(v1alpha1.TypeDatabaseReady, format, args...)}
+}
+
+func databaseFailed(reason, format string, args ...any) database {
+	return database{condition: composite.False(v1alpha1.TypeDatabaseReady, reason, format, args...)}
+}
+
+func dsn(user, host string, port int32, database string, sslMode postgresqlv1alpha1.SSLMode) string {
+	u := url.URL{
+		Scheme: "postgres", Host: net.JoinHostPort(host, strconv.Itoa(int(port))), Path: "/" + database,
+		RawQuery: url.Values{"sslmode": {string(sslMode)}}.Encode(),
+	}
+	if user != "" {
+		u.User = url.User(user)
+	}
+	return u.String()
 }
 
 // resolveConnection finds the database connection for the replicas. While the spec's database is
@@ -159,11 +162,11 @@ type cnpgDatabase struct {
 // clusterDatabase returns a database of a PostgreSQL cluster. Unset fields of the reference follow
 // the conventions of the operator.
 func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) (database, error) {
-	c, known, err := required[cluster](s, requiredCluster)
+	c, fetched, err := required[cluster](s, requiredCluster)
 	switch {
 	case err != nil:
 		return database{}, err
-	case !known:
+	case !fetched:
 		return databaseWaits("Waiting for the status of %s %q.", ref.Kind, ref.Name), nil
 	case c == nil:
 		return databaseFailed(v1alpha1.ReasonNotFound, "%s %q does not exist in this namespace.", ref.Kind, ref.Name), nil
@@ -223,7 +226,7 @@ func (t *tenant) composite() string {
 	return t.Metadata.Name
 }
 
-// composes reports whether that composite controls an object.
+// composes reports whether the Tenant's composite controls an object.
 func (t *tenant) composes(m composite.Meta) bool {
 	if r := t.Spec.ResourceRef; r != nil {
 		return slices.ContainsFunc(m.OwnerReferences, func(o composite.OwnerReference) bool { return o.Controller && o.Kind == r.Kind && o.Name == r.Name })
@@ -233,11 +236,11 @@ func (t *tenant) composes(m composite.Meta) bool {
 
 // tenantDatabase returns the database of a Tenant.
 func (s *server) tenantDatabase(name string) (database, error) {
-	t, known, err := required[tenant](s, requiredTenant)
+	t, fetched, err := required[tenant](s, requiredTenant)
 	switch {
 	case err != nil:
 		return database{}, err
-	case !known:
+	case !fetched:
 		return databaseWaits("Waiting for the status of Tenant %q.", name), nil
 	case t == nil:
 		return databaseFailed(v1alpha1.ReasonNotFound, "Tenant %q does not exist in this namespace.", name), nil

@@ -10,9 +10,9 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 )
 
-// annotationDesired has a hash of the labels and the spec that Crossplane applied last. It shows
-// whether a field was removed since: in the observed spec, such a field looks like a default or a
-// field of another controller.
+// annotationDesired has a hash of the labels and the spec that Crossplane applied last. It detects
+// fields that the function no longer sets. Comparing specs cannot, because a leftover field looks
+// like a default or a field of another controller.
 const annotationDesired = "terdut.ryuvia.com/desired"
 
 // matches reports whether Crossplane has applied a manifest, and no user has changed its fields

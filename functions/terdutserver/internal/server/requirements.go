@@ -24,8 +24,9 @@ const (
 // labelComposite is set by Crossplane: the name of the composite that a resource belongs to.
 const labelComposite = "crossplane.io/composite"
 
-// fixedNames returns the names of composed resources that other objects refer to. An object of that
-// name can exist already, so it must be checked before Crossplane takes it over.
+// fixedNames returns the composed resources whose names have no hash, because other objects refer
+// to them. The function checks that such a name is free: Crossplane would take over an existing
+// object.
 func (s *server) fixedNames() map[string]string {
 	return map[string]string{
 		resourceService:   s.serviceName(),
@@ -65,11 +66,11 @@ func (s *server) requirements() map[string]*fnv1.ResourceSelector {
 
 // nameTaken reports whether an object that this composite does not control has a fixed name. It is
 // unknown until Crossplane has fetched the requirement.
-func (s *server) nameTaken(resource string) (taken, known bool) {
+func (s *server) nameTaken(resource string) (taken, fetched bool) {
 	if s.observed[resource] != nil {
 		return false, true
 	}
-	items, known := s.in.Required[resource]
+	items, fetched := s.in.Required[resource]
 	for _, i := range items {
 		o := struct {
 			Metadata composite.Meta `json:"metadata"`
@@ -78,13 +79,13 @@ func (s *server) nameTaken(resource string) (taken, known bool) {
 			return true, true
 		}
 	}
-	return false, known
+	return false, fetched
 }
 
 // namesFree reports whether no fixed name is taken.
 func (s *server) namesFree() bool {
 	for resource := range s.fixedNames() {
-		if taken, known := s.nameTaken(resource); taken || !known {
+		if taken, fetched := s.nameTaken(resource); taken || !fetched {
 			return false
 		}
 	}
@@ -95,19 +96,19 @@ func (s *server) namesFree() bool {
 func (s *server) conflict(conditionType string, resources ...string) *composite.Condition {
 	for _, r := range resources {
 		if taken, _ := s.nameTaken(r); taken {
-			return ptr.To(failed(conditionType, v1alpha1.ReasonConflict,
+			return ptr.To(composite.False(conditionType, v1alpha1.ReasonConflict,
 				"%s %q belongs to another owner: create the TerdutServer again with another name.", kinds[r].Kind, s.fixedNames()[r]))
 		}
 	}
 	return nil
 }
 
-// required returns the single object of a requirement, or nil if it does not exist. Known is false
-// until Crossplane has fetched it.
-func required[T any](s *server, requirement string) (o *T, known bool, err error) {
-	items, known := s.in.Required[requirement]
+// required returns the single object of a requirement, or nil if it does not exist. fetched is
+// false until Crossplane has fetched it.
+func required[T any](s *server, requirement string) (o *T, fetched bool, err error) {
+	items, fetched := s.in.Required[requirement]
 	if len(items) == 0 {
-		return nil, known, nil
+		return nil, fetched, nil
 	}
 	o = new(T)
 	if err := composite.Decode(items[0], o); err != nil {

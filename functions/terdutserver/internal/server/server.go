@@ -28,6 +28,8 @@ type server struct {
 	deployment *deployment
 }
 
+// composeServer composes an on-call server: its workload, the Bootstrap that creates the provider's
+// account on it, its route and its teams.
 func composeServer(c *composer) (*composite.Composition, error) {
 	s := &server{composer: c}
 	var err error
@@ -98,12 +100,12 @@ func (s *server) serverCondition() composite.Condition {
 	d := s.deployment
 	switch {
 	case d == nil && s.credential.missing():
-		return failed(ct, v1alpha1.ReasonNotFound, "The server starts when Secret %q with the password of its database exists.", s.credential.secret)
+		return composite.False(ct, v1alpha1.ReasonNotFound, "The server starts when Secret %q with the password of its database exists.", s.credential.secret)
 	case d == nil:
 		return composite.Waiting(ct, "The server starts when its database is ready.")
 	case !s.serverReady():
 		if reason := d.failureReason(); reason != "" && s.applied[resourceDeployment] && s.applied[resourceService] {
-			return failed(ct, reason, "Deployment %q failed. See its conditions and its Pods.", d.Metadata.Name)
+			return composite.False(ct, reason, "Deployment %q failed. See its conditions and its Pods.", d.Metadata.Name)
 		}
 		return composite.Waiting(ct, "Waiting until all replicas of Deployment %q run the current template and are available.", d.Metadata.Name)
 	case s.removed(resourceRoute):
@@ -115,7 +117,7 @@ func (s *server) serverCondition() composite.Condition {
 	}
 	if r := s.observed[resourceRoute]; r != nil && s.applied[resourceRoute] {
 		if _, reason := routeStatus(r); reason != "" {
-			return failed(ct, v1alpha1.ReasonRouteRejected, "The Gateway does not accept HTTPRoute %q: %s. See its status.", r.Metadata.Name, reason)
+			return composite.False(ct, v1alpha1.ReasonRouteRejected, "The Gateway does not accept HTTPRoute %q: %s. See its status.", r.Metadata.Name, reason)
 		}
 	}
 	return composite.Waiting(ct, "Waiting until the Gateway accepts the route.")
@@ -124,14 +126,14 @@ func (s *server) serverCondition() composite.Condition {
 // composeAccess composes the provider's account on the server, and the ProviderConfig that refers
 // to it.
 func (s *server) composeAccess() {
-	allowed := s.serverReady() && s.namesFree()
+	canCreate := s.serverReady() && s.namesFree()
 	s.compose(resourceBootstrap, desired{name: s.fixedNames()[resourceBootstrap], spec: map[string]any{"forProvider": oncallv1alpha1.BootstrapParameters{
 		Endpoint: s.endpoint(), AdminUsername: s.spec.Admin.Username, AdminEmail: s.spec.Admin.Email, AdminKeySecretRef: s.spec.Admin.KeySecretRef,
 		DeletionPolicy: s.spec.DeletionPolicy,
-	}}}, allowed, (*object).isReady)
+	}}}, canCreate, (*object).isReady)
 	s.compose(resourceConfig, desired{name: s.fixedNames()[resourceConfig], spec: oncallv1alpha1.ProviderConfigSpec{
 		BootstrapRef: &oncallv1alpha1.BootstrapReference{Name: s.fixedNames()[resourceBootstrap]}, AllowedTeams: s.spec.AllowedTeams,
-	}}, allowed, func(o *object) bool { return o.conditions().AreTrue(oncallv1alpha1.TypeHealthy) })
+	}}, canCreate, func(o *object) bool { return o.conditions().AreTrue(oncallv1alpha1.TypeHealthy) })
 }
 
 const messageNoBootstrap = "The provider creates its account when the server answers."
@@ -159,7 +161,7 @@ func (s *server) bootstrapCondition() composite.Condition {
 	}
 	if config != nil && s.applied[resourceConfig] {
 		healthy, ok := config.conditions().Get(oncallv1alpha1.TypeHealthy)
-		if ok && healthy.Status != corev1.ConditionTrue && !slices.Contains(temporary, healthy.Reason) {
+		if ok && healthy.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, healthy.Reason) {
 			return composite.Condition{Type: ct, Status: healthy.Status, Reason: string(healthy.Reason), Message: healthy.Message}
 		}
 	}

@@ -65,17 +65,17 @@ func composeTerdutTeam(c *composer) (*composite.Composition, error) {
 func (c *composer) composeTeam(t v1alpha1.TerdutTeamSpec) []string {
 	name := c.subject.Name
 	var resources []string
-	allowed := true
+	canCreate := true
 	add := func(resource, suffix string, labels map[string]any, forProvider any) {
 		resources = append(resources, resource)
 		c.compose(resource, desired{
 			name: c.generatedName(resource, name+suffix), labels: labels, spec: map[string]any{"forProvider": forProvider},
-		}, allowed, (*object).isReady)
+		}, canCreate, (*object).isReady)
 	}
 	add(prefixTeam+name, "", map[string]any{labelTeam: cmp.Or(c.subject.Labels[labelTeam], name)}, oncallv1alpha1.ServerTeamParameters{
 		DisplayName: cmp.Or(t.DisplayName, &name), OIDC: t.OIDC, ServerRef: &t.ServerRef,
 	})
-	allowed = c.resources[prefixTeam+name].Ready
+	canCreate = c.resources[prefixTeam+name].Ready
 	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: c.generatedName(prefixTeam+name, name)}}
 	if e := t.Escalation; e != nil {
 		add(prefixPolicy+name, "", nil, oncallv1alpha1.EscalationPolicyParameters{
@@ -95,9 +95,8 @@ func (c *composer) composeTeam(t v1alpha1.TerdutTeamSpec) []string {
 	return resources
 }
 
-// temporary reasons of managed resources. They end without a user's action, so they are not copied
-// to the composite.
-var temporary = []xpv2.ConditionReason{
+// transientReasons end without a user's action, so they are not copied to the composite.
+var transientReasons = []xpv2.ConditionReason{
 	xpv2.ReasonCreating, xpv2.ReasonDeleting, oncallv1alpha1.ReasonWaitingForTeam, oncallv1alpha1.ReasonConfigNotReady, v1alpha1.ReasonWaiting, "",
 }
 
@@ -109,15 +108,15 @@ func (c *composer) problem(conditionType string, resources ...string) *composite
 		if o == nil || !c.applied[resource] || c.resources[resource].Ready {
 			continue
 		}
-		who, readyType := fmt.Sprintf("%s %q", o.Kind, o.Metadata.Name), xpv2.TypeReady
+		title, readyType := fmt.Sprintf("%s %q", o.Kind, o.Metadata.Name), xpv2.TypeReady
 		if o.Kind == v1alpha1.TerdutTeamGroupVersionKind.Kind {
 			readyType = v1alpha1.TypeTeamReady // Crossplane sets Ready without a reason.
 		}
-		if ready, ok := o.conditions().Get(readyType); ok && ready.Status != corev1.ConditionTrue && !slices.Contains(temporary, ready.Reason) {
-			return &composite.Condition{Type: conditionType, Status: ready.Status, Reason: string(ready.Reason), Message: who + ": " + ready.Message}
+		if ready, ok := o.conditions().Get(readyType); ok && ready.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, ready.Reason) {
+			return &composite.Condition{Type: conditionType, Status: ready.Status, Reason: string(ready.Reason), Message: title + ": " + ready.Message}
 		}
 		if synced, ok := o.conditions().Get(xpv2.TypeSynced); ok && synced.Status != corev1.ConditionTrue {
-			return ptr.To(failed(conditionType, string(synced.Reason), "%s is not Synced; see its conditions.", who))
+			return ptr.To(composite.False(conditionType, string(synced.Reason), "%s is not Synced; see its conditions.", title))
 		}
 	}
 	return nil

@@ -43,13 +43,13 @@ const (
 
 // composeWorkload composes the Deployment and the Service.
 func (s *server) composeWorkload() {
-	allowed := s.database.ready && s.credential.permitsStart() && s.namesFree()
-	s.composeDeployment(allowed)
+	canCreate := s.database.ready && s.credential.permitsStart() && s.namesFree()
+	s.composeDeployment(canCreate)
 	s.compose(resourceService, desired{name: s.serviceName(), owners: s.bootstrapOwner(), spec: map[string]any{
 		"type":     "ClusterIP",
 		"selector": s.labels,
 		"ports":    []any{map[string]any{"name": portName, "protocol": "TCP", "port": s.spec.Networking.ServicePort, "targetPort": portName}},
-	}}, allowed, alwaysReady)
+	}}, canCreate, alwaysReady)
 }
 
 // composeRoute composes the HTTPRoute if the spec has a Gateway. The route is created after the
@@ -93,7 +93,7 @@ func (s *server) bootstrapOwner() []any {
 
 // composeDeployment composes the Deployment. Its Pods meet the Pod Security Standard "restricted"
 // and have no access to the API server.
-func (s *server) composeDeployment(allowed bool) {
+func (s *server) composeDeployment(canCreate bool) {
 	sc := s.spec.SecurityContext
 	podSecurity := map[string]any{"runAsNonRoot": true, "seccompProfile": map[string]any{"type": "RuntimeDefault"}}
 	for name, id := range map[string]*int64{"runAsUser": sc.RunAsUser, "runAsGroup": sc.RunAsGroup, "fsGroup": sc.FSGroup} {
@@ -157,7 +157,7 @@ func (s *server) composeDeployment(allowed bool) {
 			"replicas": s.spec.Replicas, "selector": map[string]any{"matchLabels": s.labels},
 			"template": map[string]any{"metadata": metadata, "spec": pod},
 		},
-	}, allowed, func(*object) bool { return s.deployment.available() })
+	}, canCreate, func(*object) bool { return s.deployment.available() })
 }
 
 func (s *server) image() string {
@@ -189,26 +189,26 @@ func (s *server) env() []corev1.EnvVar {
 		e.set("PGSSLROOTCERT", databaseDir+"/"+keyCA)
 	}
 	if sw := s.spec.Sweeper; sw != nil {
-		optional(&e, "TERDUT_SWEEPER_STALE_AFTER", sw.StaleAfter)
-		optional(&e, "TERDUT_SWEEPER_ARCHIVE_AFTER", sw.ArchiveAfter)
+		setOptional(&e, "TERDUT_SWEEPER_STALE_AFTER", sw.StaleAfter)
+		setOptional(&e, "TERDUT_SWEEPER_ARCHIVE_AFTER", sw.ArchiveAfter)
 	}
 	if d := s.spec.Deadman; d != nil {
-		optional(&e, "TERDUT_DEADMAN_MATCHERS", d.Matchers)
-		optional(&e, "TERDUT_DEADMAN_TIMEOUT", d.Timeout)
-		optional(&e, "TERDUT_DEADMAN_SEVERITY", d.Severity)
+		setOptional(&e, "TERDUT_DEADMAN_MATCHERS", d.Matchers)
+		setOptional(&e, "TERDUT_DEADMAN_TIMEOUT", d.Timeout)
+		setOptional(&e, "TERDUT_DEADMAN_SEVERITY", d.Severity)
 	}
 	if n := s.spec.Notify; n != nil {
-		optional(&e, "TERDUT_NTFY_URL", n.NtfyURL)
-		optional(&e, "TERDUT_NTFY_FALLBACK_TOPIC", n.FallbackTopic)
-		optional(&e, "TERDUT_NTFY_REPEAT_EVERY", n.RepeatEvery)
+		setOptional(&e, "TERDUT_NTFY_URL", n.NtfyURL)
+		setOptional(&e, "TERDUT_NTFY_FALLBACK_TOPIC", n.FallbackTopic)
+		setOptional(&e, "TERDUT_NTFY_REPEAT_EVERY", n.RepeatEvery)
 		e.secret("TERDUT_NTFY_TOKEN", n.TokenSecretRef)
 	}
 	if o := s.spec.OIDC; o != nil && o.Enabled {
-		optional(&e, "TERDUT_OIDC_ISSUER", o.Issuer)
-		optional(&e, "TERDUT_OIDC_CLIENT_ID", o.ClientID)
+		setOptional(&e, "TERDUT_OIDC_ISSUER", o.Issuer)
+		setOptional(&e, "TERDUT_OIDC_CLIENT_ID", o.ClientID)
 		e.secret("TERDUT_OIDC_CLIENT_SECRET", o.ClientSecretRef)
-		optional(&e, "TERDUT_OIDC_NAME", o.Name)
-		optional(&e, "TERDUT_OIDC_SCOPES", o.Scopes)
+		setOptional(&e, "TERDUT_OIDC_NAME", o.Name)
+		setOptional(&e, "TERDUT_OIDC_SCOPES", o.Scopes)
 		if len(o.AllowedGroups) > 0 {
 			groups := make([]string, 0, len(o.AllowedGroups))
 			for _, g := range o.AllowedGroups {
@@ -216,8 +216,8 @@ func (s *server) env() []corev1.EnvVar {
 			}
 			e.set("TERDUT_OIDC_ALLOWED_GROUPS", strings.Join(groups, ","))
 		}
-		optional(&e, "TERDUT_OIDC_ADMIN_GROUP", o.AdminGroup)
-		optional(&e, "TERDUT_SESSION_MAX_AGE", o.SessionMaxAge)
+		setOptional(&e, "TERDUT_OIDC_ADMIN_GROUP", o.AdminGroup)
+		setOptional(&e, "TERDUT_SESSION_MAX_AGE", o.SessionMaxAge)
 	}
 	e.set("TERDUT_PASSWORD_LOGIN", strconv.FormatBool(*s.spec.PasswordLogin))
 
@@ -252,9 +252,9 @@ func (e *environment) secret(name string, ref *commonv1alpha1.LocalSecretKeySele
 	}
 }
 
-// optional sets a variable if the spec has a value for it. Otherwise the server uses its own
+// setOptional sets a variable if the spec has a value for it. Otherwise the server uses its own
 // default.
-func optional[T ~string](e *environment, name string, value *T) {
+func setOptional[T ~string](e *environment, name string, value *T) {
 	if value != nil {
 		e.set(name, string(*value))
 	}
