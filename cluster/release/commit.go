@@ -49,13 +49,14 @@ func Head(ctx context.Context, dir string) (Commit, error) {
 			return Commit{}, err
 		}
 	}
-	id, seconds, _ := strings.Cut(strings.TrimSpace(out[0]), " ")
+	head, tags, earlierTags, changes := out[0], out[1], out[2], out[3]
+	id, seconds, _ := strings.Cut(strings.TrimSpace(head), " ")
 	unix, err := strconv.ParseInt(seconds, 10, 64)
 	if err != nil {
 		return Commit{}, fmt.Errorf("cannot parse time of commit: %w", err)
 	}
-	c := Commit{ID: id, Time: time.Unix(unix, 0).UTC(), Dirty: out[3] != ""}
-	c.Version, c.Tagged = version(strings.Fields(out[1]), strings.Fields(out[2]), c.ID, c.Time)
+	c := Commit{ID: id, Time: time.Unix(unix, 0).UTC(), Dirty: changes != ""}
+	c.Version, c.Tagged = version(strings.Fields(tags), strings.Fields(earlierTags), c.ID, c.Time)
 	return c, nil
 }
 

@@ -32,7 +32,7 @@ func (b *builder) writeProvenance() error {
 		return err
 	}
 	for _, p := range b.Packages {
-		d, err := b.pushed(p)
+		d, err := b.describeArtifact(p)
 		if err != nil {
 			return fmt.Errorf("cannot compute digest of package %q: %w", p.Name, err)
 		}
@@ -90,8 +90,8 @@ func (o *Options) artifact(dir string, p images.Package) (artifact, error) {
 	return index, nil
 }
 
-// pushed describes the artifact of a package.
-func (b *builder) pushed(p images.Package) (descriptor, error) {
+// describeArtifact describes the artifact of a package.
+func (b *builder) describeArtifact(p images.Package) (descriptor, error) {
 	a, err := b.artifact(b.out, p)
 	if err != nil {
 		return descriptor{}, err

@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// singles is how often a measurement of a single object is repeated.
-	singles = 5
+	// repetitions is how often a measurement of a single object is repeated.
+	repetitions = 5
 	// idlePolls is how often each idle PGDatabase is polled while the provider is measured.
 	idlePolls = 2
 	// secretName is the Secret with the password of the databases that a scenario uses.
@@ -38,14 +38,14 @@ func (b *bench) tenants(ctx context.Context, ns string) error {
 		})
 	}
 	var took []time.Duration
-	for i := range singles {
+	for i := range repetitions {
 		d, err := b.create(ctx, tenant("single", i))
 		if err != nil {
 			return err
 		}
 		took = append(took, d)
 	}
-	b.rowf("1 Tenant created, until it is Ready", "%.1f s (median of %d)", median(took).Seconds(), singles)
+	b.rowf("1 Tenant created, until it is Ready", "%.1f s (median of %d)", median(took).Seconds(), repetitions)
 
 	objects := make([]*unstructured.Unstructured, b.Tenants)
 	for i := range objects {
@@ -96,7 +96,7 @@ func (b *bench) idle(ctx context.Context) error {
 		to, err = b.usage(ctx)
 		return to.reconciles-from.reconciles >= float64(idlePolls*b.Databases), err
 	}
-	// The first round lets the last writes of the creation pass.
+	// The first round is a warm-up, because it can include the last writes of the creation.
 	for range 2 {
 		var err error
 		if from, err = b.usage(ctx); err != nil {
@@ -186,7 +186,7 @@ func (b *bench) contracts(ctx context.Context, ns string) error {
 	secret := func(i int, value string) *corev1.Secret {
 		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("secret-%d", i)}, StringData: map[string]string{key: value}}
 	}
-	contracts := make([]*unstructured.Unstructured, singles+b.Contracts)
+	contracts := make([]*unstructured.Unstructured, repetitions+b.Contracts)
 	for i := range contracts {
 		contracts[i] = newObject(terdutv1alpha1.SecretContractGroupVersionKind, ns, fmt.Sprintf("contract-%d", i), map[string]any{
 			"secretRef": map[string]any{"name": fmt.Sprintf("secret-%d", i)}, "requiredKeys": []any{map[string]any{"name": key, "minLength": int64(4)}},
@@ -213,15 +213,15 @@ func (b *bench) contracts(ctx context.Context, ns string) error {
 		return time.Since(start), err
 	}
 	var took []time.Duration
-	for i := range singles {
+	for i := range repetitions {
 		d, err := change(i, i+1)
 		if err != nil {
 			return err
 		}
 		took = append(took, d)
 	}
-	b.rowf("1 Secret changed, until its SecretContract shows it", "%.2f s (median of %d)", median(took).Seconds(), singles)
-	d, err := change(singles, len(contracts))
+	b.rowf("1 Secret changed, until its SecretContract shows it", "%.2f s (median of %d)", median(took).Seconds(), repetitions)
+	d, err := change(repetitions, len(contracts))
 	if err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ import (
 // An environment is a control plane whose provider reaches its servers through proxies. Crossplane,
 // External Secrets and this command connect directly.
 type environment struct {
-	p           *product.Product
+	product     *product.Product
 	injector    *injector
 	api         *httpProxy
 	watch       client.WithWatch
@@ -36,7 +36,7 @@ type environment struct {
 func startEnvironment(ctx context.Context, dir string, waitTimeout time.Duration) (*environment, error) {
 	env := &environment{injector: newInjector(), waitTimeout: waitTimeout}
 	var err error
-	env.p, err = product.Start(ctx, product.Options{
+	env.product, err = product.Start(ctx, product.Options{
 		// Each Tenant changes many times within seconds, which Crossplane would throttle.
 		Plane:          local.Options{Dir: dir, Keep: true, Progress: os.Stderr, CrossplaneArgs: []string{"--circuit-breaker-burst=100000"}},
 		ProviderArgs:   []string{"--debug", "--reconcile-timeout=" + reconcileTimeout.String()},
@@ -62,9 +62,9 @@ func (env *environment) proxyAPIServer(cfg *rest.Config) (err error) {
 // Applications and External Secrets keep the addresses of the servers.
 func (env *environment) proxyServers(ctx context.Context) error {
 	env.injector.kill = func() {
-		_ = env.p.Runtime.Kill(product.Provider) // It fails only if the provider is not running.
+		_ = env.product.Runtime.Kill(product.Provider) // It fails only if the provider is not running.
 	}
-	pg, bao := env.p.Plane.Postgres, env.p.Plane.OpenBao
+	pg, bao := env.product.Plane.Postgres, env.product.Plane.OpenBao
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
@@ -75,7 +75,7 @@ func (env *environment) proxyServers(ctx context.Context) error {
 		return err
 	}
 	kv.Start()
-	if env.watch, err = client.NewWithWatch(env.p.Plane.Config(), client.Options{Scheme: env.p.Client.Scheme()}); err != nil {
+	if env.watch, err = client.NewWithWatch(env.product.Plane.Config(), client.Options{Scheme: env.product.Client.Scheme()}); err != nil {
 		return fmt.Errorf("cannot create client: %w", err)
 	}
 	port := l.Addr().(*net.TCPAddr).Port
@@ -91,8 +91,8 @@ func (env *environment) configure(ctx context.Context, pc resource.ProviderConfi
 	if err := env.patchSpec(ctx, pc, spec); err != nil {
 		return fmt.Errorf("cannot change provider config: %w", err)
 	}
-	return env.until(ctx, func(ctx context.Context) error {
-		err := env.p.Client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
+	return env.waitUntil(ctx, func(ctx context.Context) error {
+		err := env.product.Client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
 		if c := pc.GetCondition(postgresqlv1alpha1.TypeHealthy); c.Status != corev1.ConditionTrue || c.ObservedGeneration != pc.GetGeneration() {
 			return fmt.Errorf("a provider config is not healthy: %s %s", c.Reason, c.Message)
 		}
@@ -101,11 +101,11 @@ func (env *environment) configure(ctx context.Context, pc resource.ProviderConfi
 }
 
 func (env *environment) patchSpec(ctx context.Context, o client.Object, spec string) error {
-	return env.p.Client.Patch(ctx, o, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)))
+	return env.product.Client.Patch(ctx, o, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)))
 }
 
-// until polls a check until it succeeds. After the timeout it returns the last error.
-func (env *environment) until(ctx context.Context, check func(context.Context) error) error {
+// waitUntil polls a check until it succeeds. After the timeout it returns the last error.
+func (env *environment) waitUntil(ctx context.Context, check func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, env.waitTimeout)
 	defer cancel()
 	return process.Poll(ctx, check)

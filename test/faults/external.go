@@ -31,13 +31,13 @@ var composedKinds = []schema.GroupVersionKind{
 	postgresqlv1alpha1.SchemeGroupVersion.WithKind("ProviderConfigUsage"), openbaov1alpha1.SchemeGroupVersion.WithKind("ProviderConfigUsage"),
 }
 
-// composed returns the number of objects in a namespace by kind, without zeros.
-func (env *environment) composed(ctx context.Context, ns string) (map[string]int, error) {
+// countComposed returns the number of objects in a namespace by kind, without zeros.
+func (env *environment) countComposed(ctx context.Context, ns string) (map[string]int, error) {
 	n := map[string]int{}
 	for _, gvk := range composedKinds {
 		l := &unstructured.UnstructuredList{}
 		l.SetGroupVersionKind(gvk)
-		if err := env.p.Client.List(ctx, l, client.InNamespace(ns)); err != nil {
+		if err := env.product.Client.List(ctx, l, client.InNamespace(ns)); err != nil {
 			return nil, fmt.Errorf("cannot list %s: %w", gvk.Kind, err)
 		}
 		if len(l.Items) > 0 {
@@ -74,7 +74,7 @@ func (env *environment) external(ctx context.Context, ns string) (*external, err
 			return nil, err
 		}
 	}
-	root := env.p.Plane.OpenBao.Root().Logical()
+	root := env.product.Plane.OpenBao.Root().Logical()
 	l, err := root.ListWithContext(ctx, openbao.Mount+"/metadata/tenants/"+ns)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list KV secrets: %w", err)
@@ -101,7 +101,7 @@ func (env *environment) external(ctx context.Context, ns string) (*external, err
 
 // query returns the rows of a query with one column.
 func (env *environment) query(ctx context.Context, database, sql string, args ...any) ([]string, error) {
-	c, err := env.p.Plane.Postgres.Connect(ctx, database)
+	c, err := env.product.Plane.Postgres.Connect(ctx, database)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to PostgreSQL: %w", err)
 	}
@@ -110,13 +110,13 @@ func (env *environment) query(ctx context.Context, database, sql string, args ..
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
-// empty returns an error if anything is left in a namespace or on the servers.
-func (env *environment) empty(ctx context.Context, ns string) error {
+// verifyNothingLeft returns an error if anything is left in a namespace or on the servers.
+func (env *environment) verifyNothingLeft(ctx context.Context, ns string) error {
 	got, err := env.external(ctx, ns)
 	if err != nil {
 		return err
 	}
-	composed, err := env.composed(ctx, ns)
+	composed, err := env.countComposed(ctx, ns)
 	if err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (env *environment) empty(ctx context.Context, ns string) error {
 
 // password returns the password in the Tenant's KV secret. It must not be printed.
 func (env *environment) password(ctx context.Context, ns string) (string, error) {
-	s, err := env.p.Plane.OpenBao.Root().Logical().ReadWithContext(ctx, openbao.Mount+"/data/tenants/"+ns+"/"+tenantName)
+	s, err := env.product.Plane.OpenBao.Root().Logical().ReadWithContext(ctx, openbao.Mount+"/data/tenants/"+ns+"/"+tenantName)
 	if err != nil || s == nil {
 		return "", errors.New("cannot read the KV secret")
 	}
@@ -140,7 +140,7 @@ func (env *environment) password(ctx context.Context, ns string) (string, error)
 // secret returns the data of the Tenant's Secret. It must not be printed.
 func (env *environment) secret(ctx context.Context, ns string) (map[string][]byte, error) {
 	s := &corev1.Secret{}
-	if err := env.p.Client.Get(ctx, types.NamespacedName{Namespace: ns, Name: tenantName + "-db"}, s); err != nil {
+	if err := env.product.Client.Get(ctx, types.NamespacedName{Namespace: ns, Name: tenantName + "-db"}, s); err != nil {
 		return nil, fmt.Errorf("cannot get the Tenant's Secret: %w", err)
 	}
 	return s.Data, nil
@@ -148,7 +148,7 @@ func (env *environment) secret(ctx context.Context, ns string) (map[string][]byt
 
 // login logs in to the PostgreSQL server.
 func (env *environment) login(ctx context.Context, database, user, password string) error {
-	cfg, err := pgx.ParseConfig(env.p.Plane.Postgres.ConnString("postgres"))
+	cfg, err := pgx.ParseConfig(env.product.Plane.Postgres.ConnString("postgres"))
 	if err != nil {
 		return errors.New("cannot parse connection string")
 	}

@@ -63,7 +63,8 @@ const (
 	lateness = reconcileTimeout + time.Second
 )
 
-// A point is a write during an operation: the n-th of its kind, counted from 1.
+// A point identifies the write at which a fault is injected, such as the second ALTER ROLE of an
+// operation. n starts at 1.
 type point struct {
 	server server
 	write  string

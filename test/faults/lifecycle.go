@@ -55,14 +55,14 @@ func (l *lifecycle) run(ctx context.Context, t trial) result {
 		err = l.end(ctx, t.op)
 	}
 	if err == nil {
-		err = l.until(ctx, func(context.Context) error {
+		err = l.waitUntil(ctx, func(context.Context) error {
 			if time.Since(l.injector.state(l.ns).last) < settleTime {
 				return errors.New("the provider is still writing")
 			}
 			return nil
 		})
 	}
-	res := result{trial: t, injected: l.injector.state(l.ns).injected, violations: l.observer.take(l.passwords)}
+	res := result{trial: t, injected: l.injector.state(l.ns).injected, violations: l.observer.takeViolations(l.passwords)}
 	if err != nil {
 		res.violations = append(res.violations, err.Error())
 	}
@@ -85,7 +85,7 @@ func (l *lifecycle) begin(ctx context.Context, op operation) error {
 	case opCreate:
 		l.connectionLimit, l.extensions = 50, []string{"pgcrypto"}
 		u.Object["spec"] = map[string]any{"deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}}}
-		err = l.p.Client.Create(ctx, u)
+		err = l.product.Client.Create(ctx, u)
 		l.uid = string(u.GetUID())
 	case opUpdate:
 		l.connectionLimit, l.extensions = 7, []string{"hstore", "pgcrypto"}
@@ -95,7 +95,7 @@ func (l *lifecycle) begin(ctx context.Context, op operation) error {
 		// With an overlap, the next rotation would wait.
 		err = l.patchSpec(ctx, u, fmt.Sprintf(`{"rotation":{"trigger":"%d","overlap":"0s"}}`, l.rotations))
 	case opDelete:
-		err = l.p.Client.Delete(ctx, u)
+		err = l.product.Client.Delete(ctx, u)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot %s Tenant: %w", op, err)
@@ -106,19 +106,19 @@ func (l *lifecycle) begin(ctx context.Context, op operation) error {
 // end waits until an operation is finished and checks the servers.
 func (l *lifecycle) end(ctx context.Context, op operation) error {
 	if op != opDelete {
-		if err := l.until(ctx, l.ready); err != nil {
+		if err := l.waitUntil(ctx, l.ready); err != nil {
 			return err
 		}
 		return l.matchesSpec(ctx)
 	}
-	if err := l.until(ctx, func(ctx context.Context) error {
+	if err := l.waitUntil(ctx, func(ctx context.Context) error {
 		u := l.tenant()
-		if err := l.p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); client.IgnoreNotFound(err) != nil {
+		if err := l.product.Client.Get(ctx, client.ObjectKeyFromObject(u), u); client.IgnoreNotFound(err) != nil {
 			return err
 		} else if err == nil {
 			return fmt.Errorf("the Tenant still exists: %v", conditionsOf(u))
 		}
-		composed, err := l.composed(ctx, l.ns)
+		composed, err := l.countComposed(ctx, l.ns)
 		if err != nil {
 			return err
 		}
@@ -126,13 +126,13 @@ func (l *lifecycle) end(ctx context.Context, op operation) error {
 	}); err != nil {
 		return err
 	}
-	return l.empty(ctx, l.ns)
+	return l.verifyNothingLeft(ctx, l.ns)
 }
 
 // ready returns an error unless the Tenant reports Ready for its current spec.
 func (l *lifecycle) ready(ctx context.Context) error {
 	u := l.tenant()
-	if err := l.p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
+	if err := l.product.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 		return err
 	}
 	phase, _, _ := unstructured.NestedString(u.Object, "status", "phase")
@@ -160,7 +160,7 @@ func (l *lifecycle) matchesSpec(ctx context.Context) error {
 		Version: version, Versions: version, KVOwner: l.uid, ConnectionLimits: []string{strconv.Itoa(l.connectionLimit)}, Extensions: l.extensions,
 	}, got)}
 
-	composed, err := l.composed(ctx, l.ns)
+	composed, err := l.countComposed(ctx, l.ns)
 	errs = append(errs, err, differs("objects", map[string]int{
 		"PGDatabase.postgresql.terdut.ryuvia.com": 1, "BaoSecret.openbao.terdut.ryuvia.com": 1, "ExternalSecret.external-secrets.io": 1, "Secret": 1,
 		"ProviderConfigUsage.postgresql.terdut.ryuvia.com": 1, "ProviderConfigUsage.openbao.terdut.ryuvia.com": 1,

@@ -4,7 +4,7 @@
 // Tenant is created, updated, rotated and deleted. Then it repeats this lifecycle with a fault at each
 // write: the provider is killed before and after the write, or the server fails. After each fault
 // the Tenant must recover: everything exists exactly once and matches the spec, or nothing is left
-// after a deletion. Conditions must be true all the time, and no status may contain a password.
+// after a deletion. Conditions must always be accurate, and no status may contain a password.
 //
 // The faults are injected by proxies between the provider and its servers.
 package main
@@ -60,7 +60,7 @@ func (c *cli) inject(ctx context.Context, dir string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	defer env.p.Stop()
+	defer env.product.Stop()
 	if err := env.proxyServers(ctx); err != nil {
 		return err
 	}

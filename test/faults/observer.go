@@ -27,7 +27,8 @@ var observedKinds = []schema.GroupVersionKind{
 	terdutv1alpha1.TenantGroupVersionKind, postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind,
 }
 
-// An observer checks every status of the objects in a namespace.
+// An observer watches a namespace and records violations of three rules: condition reasons are
+// documented, the Secret of a Ready Tenant works, and no status contains a password.
 type observer struct {
 	*environment
 
@@ -61,9 +62,9 @@ func (env *environment) observe(ctx context.Context, ns string) *observer {
 	return o
 }
 
-// take returns and forgets the violations so far. A status with one of the passwords is a
+// takeViolations returns and forgets the violations so far. A status with one of the passwords is a
 // violation.
-func (o *observer) take(passwords []string) []string {
+func (o *observer) takeViolations(passwords []string) []string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	out := o.violations
@@ -106,7 +107,7 @@ func (o *observer) check(ctx context.Context, u *unstructured.Unstructured) {
 // state is not checked.
 func (o *observer) checkReady(ctx context.Context, u *unstructured.Unstructured) {
 	const tries = 3
-	var why error
+	var lastErr error
 	for range tries {
 		if u.GetDeletionTimestamp() != nil || !isTrue(u, "Ready") {
 			return
@@ -115,16 +116,16 @@ func (o *observer) checkReady(ctx context.Context, u *unstructured.Unstructured)
 		if err == nil {
 			err = o.login(ctx, string(data["dbname"]), string(data["username"]), string(data["password"]))
 		}
-		if why = err; why == nil {
+		if lastErr = err; lastErr == nil {
 			return
 		}
-		now := u.DeepCopy()
-		if err := o.p.Client.Get(ctx, client.ObjectKeyFromObject(u), now); err != nil || now.GetResourceVersion() != u.GetResourceVersion() {
+		latest := u.DeepCopy()
+		if err := o.product.Client.Get(ctx, client.ObjectKeyFromObject(u), latest); err != nil || latest.GetResourceVersion() != u.GetResourceVersion() {
 			return
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
-	o.violate("the Tenant is Ready, but its Secret does not work: %v", why)
+	o.violate("the Tenant is Ready, but its Secret does not work: %v", lastErr)
 }
 
 func isTrue(u *unstructured.Unstructured, condition string) bool {

@@ -52,7 +52,8 @@ type cell struct {
 	op     operation
 }
 
-// A runner runs trials.
+// A runner records which writes each operation makes, and then runs a trial for each fault at each
+// write.
 type runner struct {
 	*environment
 
@@ -82,7 +83,7 @@ func (r *runner) run(ctx context.Context, n, workers int) error {
 	r.work(ctx, workers)
 	// Late writes can arrive after a deletion.
 	for i := range r.tenants {
-		if err := r.empty(ctx, namespaceOf(i)); err != nil {
+		if err := r.verifyNothingLeft(ctx, namespaceOf(i)); err != nil {
 			r.failures = append(r.failures, fmt.Sprintf("namespace %s at the end: %v", namespaceOf(i), err))
 		}
 	}
@@ -130,7 +131,7 @@ func (r *runner) newLifecycle(ctx context.Context) (*lifecycle, error) {
 	ns := namespaceOf(r.tenants)
 	r.tenants++
 	r.mu.Unlock()
-	if err := r.p.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}); err != nil {
+	if err := r.product.Client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}); err != nil {
 		return nil, fmt.Errorf("cannot create namespace %q: %w", ns, err)
 	}
 	return &lifecycle{environment: r.environment, ns: ns, observer: r.observe(ctx, ns)}, nil
@@ -200,8 +201,9 @@ func (r *runner) runLifecycle(ctx context.Context, next map[operation]trial) {
 	}
 	failed := false
 	for _, op := range operations {
-		t, injected := next[op]
-		if !injected && (op == opUpdate || op == opRotate) || failed && op != opDelete {
+		t, hasTrial := next[op]
+		optional := op == opUpdate || op == opRotate
+		if (optional && !hasTrial) || (failed && op != opDelete) {
 			continue
 		}
 		t.op = op

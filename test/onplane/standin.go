@@ -29,7 +29,9 @@ func StandIn(ctx context.Context, p *product.Product, account string) (*pkgv1.Pr
 	rev := &l.Items[0]
 	labels := map[string]string{"app": "stand-in"}
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: local.SystemNamespace, Name: "stand-in-of-the-provider"}}
-	d.OwnerReferences = []metav1.OwnerReference{{APIVersion: pkgv1.SchemeGroupVersion.String(), Kind: pkgv1.ProviderRevisionKind, Name: rev.Name, UID: rev.UID, Controller: ptr.To(true)}}
+	d.OwnerReferences = []metav1.OwnerReference{{
+		APIVersion: pkgv1.SchemeGroupVersion.String(), Kind: pkgv1.ProviderRevisionKind, Name: rev.Name, UID: rev.UID, Controller: ptr.To(true),
+	}}
 	d.Spec.Replicas = ptr.To[int32](0)
 	d.Spec.Selector = &metav1.LabelSelector{MatchLabels: labels}
 	d.Spec.Template.Labels = labels

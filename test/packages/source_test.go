@@ -13,7 +13,7 @@ import (
 // sources returns the two versions of an upgrade. The previous one is the last tag, which it exports
 // to a folder. Without a tag, both are builds of the working tree.
 func sources(ctx context.Context, dir string) (previous, current product.Source, err error) {
-	if previous, err = product.Own(ctx); err != nil {
+	if previous, err = product.WorkingTree(ctx); err != nil {
 		return previous, current, err
 	}
 	current = previous

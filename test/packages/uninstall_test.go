@@ -33,7 +33,7 @@ func uninstall(t *testing.T, flavour product.Flavour) {
 	if flavour == product.FlavourClaims {
 		shell(t, documented(t, inOrder))
 		nothingLeft(t)
-		if err := p.Offer(flavour); err != nil {
+		if err := p.SetFlavour(flavour); err != nil {
 			t.Fatal(err)
 		}
 		install(t, current)

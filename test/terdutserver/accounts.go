@@ -14,13 +14,13 @@ type issuedKey struct {
 // issue creates a key and stores its hash.
 func (s *State) issue(k Key) issuedKey {
 	secret := newKey()
-	k.ID, k.Hash = s.next("key"), hash(secret)
+	k.ID, k.Hash = s.nextID("key"), hash(secret)
 	s.Keys = append(s.Keys, k)
 	return issuedKey{ID: k.ID, Key: secret}
 }
 
 func (s *State) addUser(username, email string) User {
-	u := User{ID: s.next("user"), Username: username, Email: email}
+	u := User{ID: s.nextID("user"), Username: username, Email: email}
 	s.Users = append(s.Users, u)
 	return u
 }
@@ -37,7 +37,7 @@ func bootstrap(c *call) response {
 	return created(object{"user": u, "api_key": c.issue(Key{UserID: u.ID})})
 }
 
-func listUsers(c *call) response { return listed(c, c.Users) }
+func listUsers(c *call) response { return paginate(c, c.Users) }
 
 func listAccounts(c *call) response {
 	if c.variant.StrictTeamKeys && c.caller.account.Scope == ScopeTeam {
@@ -58,7 +58,7 @@ func createAccount(c *call) response {
 	case slices.ContainsFunc(c.ServiceAccounts, func(a ServiceAccount) bool { return a.Name == in.Name }):
 		return refuse(http.StatusConflict, "another service account has this name")
 	}
-	in.ID = c.next("service-account")
+	in.ID = c.nextID("service-account")
 	c.ServiceAccounts = append(c.ServiceAccounts, in)
 	out, key := object{"id": in.ID, "name": in.Name, "scope": in.Scope, "team_id": in.TeamID}, Key{AccountID: in.ID}
 	switch c.variant.Keys {
@@ -84,7 +84,7 @@ func (c *call) removeAccount(id int64) response {
 }
 
 func listKeys(c *call) response {
-	return listed(c, filter(c.Keys, func(k Key) bool { return k.AccountID == c.account.ID }))
+	return paginate(c, filter(c.Keys, func(k Key) bool { return k.AccountID == c.account.ID }))
 }
 
 func createKey(c *call) response {

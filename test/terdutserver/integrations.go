@@ -10,7 +10,7 @@ func (c *call) isIntegrationInPath(v Integration) bool {
 	return c.hasIntegration(v) && v.ID == c.id("id")
 }
 
-func listIntegrations(c *call) response { return listed(c, filter(c.Integrations, c.hasIntegration)) }
+func listIntegrations(c *call) response { return paginate(c, filter(c.Integrations, c.hasIntegration)) }
 
 func createIntegration(c *call) response {
 	var in Integration
@@ -18,7 +18,7 @@ func createIntegration(c *call) response {
 		return invalid("kind must be alertmanager, and name is required")
 	}
 	secret := newKey()
-	v := Integration{ID: c.next("integration"), TeamID: c.team.ID, Kind: in.Kind, Name: c.fold(in.Name), Hash: hash(secret)}
+	v := Integration{ID: c.nextID("integration"), TeamID: c.team.ID, Kind: in.Kind, Name: c.normalizeName(in.Name), Hash: hash(secret)}
 	c.Integrations = append(c.Integrations, v)
 	return created(object{"id": v.ID, "kind": v.Kind, "name": v.Name, "key": secret, "url": c.baseURL + "/api/webhooks/alertmanager/" + secret})
 }
@@ -32,7 +32,7 @@ func renameIntegration(c *call) response {
 	if !c.decode(&in) || in.Name == "" {
 		return invalid("name is required")
 	}
-	v.Name = c.fold(in.Name)
+	v.Name = c.normalizeName(in.Name)
 	return ok(v)
 }
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// listed returns a list in the order and pages of the modes. All pages of one list have the same
-// order.
-func listed[T any](c *call, list []T) response {
+// paginate returns the requested page of a list, according to Modes.Shuffle and Modes.PageSize. The
+// link to the next page has the random seed, so that all pages use the same order.
+func paginate[T any](c *call, list []T) response {
 	list = append([]T{}, list...) // An empty list is [] and not null.
 	q := c.request.URL.Query()
 	if c.modes.Shuffle {
@@ -44,7 +44,7 @@ func shuffle[T any](seed uint64, list []T) {
 func search[T any](c *call, list []T, name func(T) string) response {
 	want := c.request.URL.Query().Get("name")
 	if want == "" {
-		return listed(c, list)
+		return paginate(c, list)
 	}
 	found := filter(list, func(v T) bool { return name(v) == want || c.modes.PrefixSearch && strings.HasPrefix(name(v), want) })
 	switch {
@@ -53,5 +53,5 @@ func search[T any](c *call, list []T, name func(T) string) response {
 	case c.variant.ObjectLookup && len(found) == 1:
 		return ok(found[0])
 	}
-	return listed(c, found)
+	return paginate(c, found)
 }

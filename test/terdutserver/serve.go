@@ -90,8 +90,8 @@ func (c *call) id(name string) int64 {
 	return n
 }
 
-// fold returns a name as the server stores it.
-func (c *call) fold(name string) string {
+// normalizeName returns a name as the server stores it.
+func (c *call) normalizeName(name string) string {
 	if c.modes.FoldNames {
 		return strings.ToLower(strings.TrimSpace(name))
 	}

@@ -107,8 +107,8 @@ func newState() *State {
 	return &State{Sequences: map[string]int64{}, Policies: map[int64]Policy{}}
 }
 
-// next returns a new id for a kind of object.
-func (s *State) next(kind string) int64 {
+// nextID returns a new id for a kind of object.
+func (s *State) nextID(kind string) int64 {
 	s.Sequences[kind]++
 	return s.Sequences[kind]
 }

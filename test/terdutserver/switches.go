@@ -10,10 +10,10 @@ import (
 func (c *call) hasSwitch(v Switch) bool      { return v.TeamID == c.team.ID }
 func (c *call) isSwitchInPath(v Switch) bool { return c.hasSwitch(v) && v.ID == c.id("id") }
 
-func listSwitches(c *call) response { return listed(c, filter(c.Switches, c.hasSwitch)) }
+func listSwitches(c *call) response { return paginate(c, filter(c.Switches, c.hasSwitch)) }
 
 func createSwitch(c *call) response {
-	c.Switches = append(c.Switches, Switch{ID: c.next("switch")})
+	c.Switches = append(c.Switches, Switch{ID: c.nextID("switch")})
 	return c.setSwitch(&c.Switches[len(c.Switches)-1], http.StatusCreated)
 }
 
@@ -39,7 +39,7 @@ func (c *call) setSwitch(v *Switch, status int) response {
 	if c.modes.FoldMatchers {
 		in.Matcher = canonical
 	}
-	in.ID, in.TeamID, in.Name = v.ID, c.team.ID, cmp.Or(c.fold(in.Name), canonical)
+	in.ID, in.TeamID, in.Name = v.ID, c.team.ID, cmp.Or(c.normalizeName(in.Name), canonical)
 	*v = in
 	return response{status: status, body: v}
 }

@@ -10,7 +10,7 @@ func listTeams(c *call) response { return search(c, c.Teams, func(t Team) string
 func getTeam(c *call) response { return ok(c.team) }
 
 func createTeam(c *call) response {
-	c.Teams = append(c.Teams, Team{ID: c.next("team")})
+	c.Teams = append(c.Teams, Team{ID: c.nextID("team")})
 	return c.setName(&c.Teams[len(c.Teams)-1], http.StatusCreated)
 }
 
@@ -19,10 +19,10 @@ func renameTeam(c *call) response { return c.setName(c.team, http.StatusOK) }
 // setName gives a team the name in the request, which must be unique.
 func (c *call) setName(team *Team, status int) response {
 	var in Team
-	if !c.decode(&in) || c.fold(in.Name) == "" {
+	if !c.decode(&in) || c.normalizeName(in.Name) == "" {
 		return invalid("name is required")
 	}
-	team.Name = c.fold(in.Name)
+	team.Name = c.normalizeName(in.Name)
 	if other := find(c.Teams, func(t Team) bool { return t.Name == team.Name && t.ID != team.ID }); other != nil {
 		return refuse(http.StatusConflict, fmt.Sprintf("team %d has this name", other.ID))
 	}

@@ -14,7 +14,7 @@ type Variant struct {
 	NoTeamByID bool
 	// Version of the server. Without one, the route for it does not exist.
 	Version string
-	// StrictTeamKeys refuses service accounts to keys of teams.
+	// StrictTeamKeys forbids team-scoped keys to list service accounts.
 	StrictTeamKeys bool
 	// KeyNames requires a name for each key.
 	KeyNames bool
@@ -76,7 +76,7 @@ func (v Variant) encode(body any) []byte {
 	if body == nil {
 		return nil
 	}
-	// No response has a type that can fail.
+	// All response types can be encoded, so errors are ignored.
 	var generic any
 	b, _ := json.Marshal(body)
 	_ = json.Unmarshal(b, &generic)

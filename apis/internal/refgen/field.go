@@ -24,9 +24,9 @@ func fieldsOf(path string, s *extv1.JSONSchemaProps) []field {
 	case isLabelSelector(s), path == "status.conditions":
 		return nil
 	case s.Items != nil:
-		return fieldsOf(path+"[]", inner(s))
-	case inner(s) != nil:
-		return fieldsOf(path+"{}", inner(s))
+		return fieldsOf(path+"[]", elementSchema(s))
+	case elementSchema(s) != nil:
+		return fieldsOf(path+"{}", elementSchema(s))
 	}
 	var required, optional []field
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
@@ -35,7 +35,7 @@ func fieldsOf(path string, s *extv1.JSONSchemaProps) []field {
 		if p.Default != nil {
 			f.Default = code(string(p.Default.Raw))
 		}
-		if in := inner(p); in != nil {
+		if in := elementSchema(p); in != nil {
 			f.Description = cmp.Or(f.Description, in.Description)
 		}
 		if slices.Contains(s.Required, name) {
@@ -56,7 +56,7 @@ func isLabelSelector(s *extv1.JSONSchemaProps) bool {
 }
 
 func typeOf(s *extv1.JSONSchemaProps) string {
-	switch in := inner(s); {
+	switch in := elementSchema(s); {
 	case isLabelSelector(s):
 		return "label selector"
 	case s.XIntOrString:
@@ -98,7 +98,7 @@ func limits(s *extv1.JSONSchemaProps) []string {
 		add("no duplicates")
 	}
 	out = append(out, rules(s.XValidations)...)
-	if in := inner(s); in != nil {
+	if in := elementSchema(s); in != nil {
 		for _, l := range limits(in) {
 			add("each: %s", l)
 		}
@@ -106,8 +106,8 @@ func limits(s *extv1.JSONSchemaProps) []string {
 	return out
 }
 
-// inner returns the schema of the elements of a list or map, or nil.
-func inner(s *extv1.JSONSchemaProps) *extv1.JSONSchemaProps {
+// elementSchema returns the schema of the elements of a list or map, or nil.
+func elementSchema(s *extv1.JSONSchemaProps) *extv1.JSONSchemaProps {
 	switch {
 	case s.Items != nil:
 		return s.Items.Schema

@@ -37,7 +37,7 @@ var inherited = []string{
 	"status.lastHandledReconcileAt", "status.observedGeneration",
 }
 
-// A kind is the input of the templates.
+// A kind is one API kind in the reference. The Markdown templates call its exported methods.
 type kind struct {
 	extv1.CustomResourceDefinition
 

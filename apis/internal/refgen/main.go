@@ -91,6 +91,7 @@ func read(folders []string) ([]*kind, error) {
 	slices.SortFunc(kinds, func(a, b *kind) int {
 		return cmp.Or(cmp.Compare(a.Spec.Group, b.Spec.Group), cmp.Compare(a.Spec.Names.Kind, b.Spec.Names.Kind))
 	})
+	// Composite resources have the API group with the fewest labels.
 	slices.SortStableFunc(kinds, func(a, b *kind) int {
 		return cmp.Compare(strings.Count(a.Spec.Group, "."), strings.Count(b.Spec.Group, "."))
 	})

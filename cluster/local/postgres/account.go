@@ -44,17 +44,17 @@ func (a *account) credential() *syscall.Credential {
 	return &syscall.Credential{Uid: a.uid, Gid: a.gid}
 }
 
-// own makes the account the owner of a file.
-func (a *account) own(path string) error {
+// chown makes the account the owner of a file.
+func (a *account) chown(path string) error {
 	if a == nil {
 		return nil
 	}
 	return os.Chown(path, int(a.uid), int(a.gid))
 }
 
-// reach lets the account enter a folder. It changes the mode of the folder itself and of folders in
-// the system's temporary folder, but of no others.
-func (a *account) reach(dir string) error {
+// allowTraversal lets the account enter dir by adding execute permission. It changes only dir and
+// its parents below the system's temporary folder.
+func (a *account) allowTraversal(dir string) error {
 	if a == nil {
 		return nil
 	}

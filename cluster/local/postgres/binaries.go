@@ -38,7 +38,7 @@ func Binaries(ctx context.Context, major int) (string, error) {
 		}
 		major = slices.Max(slices.Collect(maps.Keys(embeddedVersions)))
 	}
-	if dir := fmt.Sprintf("/usr/lib/postgresql/%d/bin", major); complete(dir) {
+	if dir := fmt.Sprintf("/usr/lib/postgresql/%d/bin", major); hasBinaries(dir) {
 		return dir, nil
 	}
 	dir, err := download(ctx, major)
@@ -54,7 +54,7 @@ func newest(glob string) string {
 	best, bestVersion := "", slices.Min(slices.Collect(maps.Keys(embeddedVersions)))-1
 	for _, d := range dirs {
 		v, err := strconv.Atoi(filepath.Base(filepath.Dir(d)))
-		if err == nil && v > bestVersion && complete(d) {
+		if err == nil && v > bestVersion && hasBinaries(d) {
 			best, bestVersion = d, v
 		}
 	}
@@ -67,13 +67,13 @@ func inPath() string {
 	if err != nil {
 		return ""
 	}
-	if path, err = filepath.EvalSymlinks(path); err != nil || !complete(filepath.Dir(path)) {
+	if path, err = filepath.EvalSymlinks(path); err != nil || !hasBinaries(filepath.Dir(path)) {
 		return ""
 	}
 	return filepath.Dir(path)
 }
 
-func complete(dir string) bool {
+func hasBinaries(dir string) bool {
 	for _, b := range []string{"initdb", "postgres"} {
 		if fi, err := os.Stat(filepath.Join(dir, b)); err != nil || fi.IsDir() {
 			return false
@@ -115,7 +115,7 @@ func downloadEmbedded(cache, dir string, major int) error {
 	if err = db.Start(); err == nil {
 		err = db.Stop()
 	}
-	if bin := filepath.Join(dir, "bin"); !complete(bin) {
+	if bin := filepath.Join(dir, "bin"); !hasBinaries(bin) {
 		return errors.Join(err, fmt.Errorf("no binaries in %q", bin))
 	}
 	return nil
@@ -135,7 +135,7 @@ func cacheDir() (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("cannot create cache folder: %w", err)
 	}
-	if user.reach(dir) == nil {
+	if user.allowTraversal(dir) == nil {
 		return dir, nil
 	}
 	if err := os.MkdirAll(rootCache, 0o755); err != nil {

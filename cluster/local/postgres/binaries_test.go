@@ -46,7 +46,7 @@ func TestDownload(t *testing.T) {
 	defer cancel()
 	t.Setenv(toolchain.CacheDirEnv, t.TempDir())
 	first, err := download(ctx, 18)
-	if err != nil || !complete(first) {
+	if err != nil || !hasBinaries(first) {
 		t.Fatalf("download(...): got folder %q without binaries, %v", first, err)
 	}
 	t.Setenv("PATH", t.TempDir())

@@ -81,7 +81,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !complete(bin) {
+	if !hasBinaries(bin) {
 		return nil, fmt.Errorf("cannot find initdb and postgres in %q", bin)
 	}
 	user, err := unprivileged()
@@ -94,7 +94,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("cannot create folder of PostgreSQL: %w", err)
 	}
-	if err := user.reach(o.Dir); err != nil {
+	if err := user.allowTraversal(o.Dir); err != nil {
 		return nil, err
 	}
 
@@ -177,7 +177,7 @@ func (s *Server) certificates() ([]byte, error) {
 	if err := errors.Join(
 		os.MkdirAll(dir, 0o755),
 		os.WriteFile(keyFile, key, 0o600),
-		s.user.own(keyFile),
+		s.user.chown(keyFile),
 		os.WriteFile(filepath.Join(dir, "server.crt"), cert, 0o644),
 		os.WriteFile(filepath.Join(dir, "ca.crt"), ca, 0o644), // The last file: the others are complete if it exists.
 	); err != nil {
@@ -196,7 +196,7 @@ func (s *Server) initialise(ctx context.Context) error {
 	pwfile := filepath.Join(s.Options.Dir, "initdb-password")
 	defer os.Remove(pwfile) // Only initdb needs it.
 	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o700),
-		os.WriteFile(pwfile, []byte(s.Password), 0o600), s.user.own(tmp), s.user.own(pwfile)); err != nil {
+		os.WriteFile(pwfile, []byte(s.Password), 0o600), s.user.chown(tmp), s.user.chown(pwfile)); err != nil {
 		return fmt.Errorf("cannot prepare data folder: %w", err)
 	}
 	p, err := process.Start(s.spec("initdb", "-D", tmp, "-U", s.Superuser, "--pwfile", pwfile, "-A", "scram-sha-256", "-E", "UTF8", "--locale=C", "--no-sync"))

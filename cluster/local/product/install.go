@@ -34,8 +34,8 @@ type Source struct {
 	Packages []images.Package
 }
 
-// Own returns the working tree of this repository.
-func Own(ctx context.Context) (Source, error) {
+// WorkingTree returns the working tree of this repository.
+func WorkingTree(ctx context.Context) (Source, error) {
 	root, err := toolchain.Root(ctx)
 	if err != nil {
 		return Source{}, err
@@ -43,8 +43,8 @@ func Own(ctx context.Context) (Source, error) {
 	return Source{Dir: root, Version: Version, Packages: images.Packages()}, nil
 }
 
-// Offer selects the flavour for the next Install. The other flavour must have been uninstalled.
-func (p *Product) Offer(f Flavour) error {
+// SetFlavour selects the flavour for the next Install. The other flavour must have been uninstalled.
+func (p *Product) SetFlavour(f Flavour) error {
 	switch f {
 	case FlavourComposites, "":
 		p.configuration = Configuration

@@ -93,15 +93,15 @@ func Start(ctx context.Context, o Options) (*Product, error) {
 	if o.Plane.Progress == nil {
 		o.Plane.Progress = io.Discard
 	}
-	own, err := Own(ctx)
+	tree, err := WorkingTree(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if o.Source == nil {
-		o.Source = &own
+		o.Source = &tree
 	}
-	p := &Product{options: o, root: own.Dir}
-	if err := p.Offer(o.Flavour); err != nil {
+	p := &Product{options: o, root: tree.Dir}
+	if err := p.SetFlavour(o.Flavour); err != nil {
 		return nil, err
 	}
 	// The tools are built before the packages, because parallel builds would only slow each other

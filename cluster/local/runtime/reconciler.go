@@ -122,8 +122,8 @@ func (r *reconciler) remove(key string) {
 	}
 }
 
-// ensure returns nil if the package runs. Otherwise the error says what it waits for, and the
-// duration, if it is set, how long.
+// ensure starts the process of a revision unless it is running. If it cannot start yet, the error
+// says why. During a crash back-off, the duration is the requeue delay.
 func (r *reconciler) ensure(ctx context.Context, key string, pr pkgv1.PackageRevisionWithRuntime) (time.Duration, error) {
 	// Crossplane installs the package's objects only after the revision names its certificates.
 	certs, err := r.ensureCertificates(ctx, pr)

@@ -29,7 +29,8 @@ const (
 	probeTimeout = 3 * time.Second
 )
 
-// A pod is the server of a Pod.
+// A pod is the local process that replaces the container of an on-call server. This file does the
+// work of the kubelet for it: environment, Secret volumes, readiness probe and Pod status.
 type pod struct {
 	uid              types.UID
 	proc             *process.Process

@@ -20,7 +20,7 @@ type version [2]int
 
 var versionPattern = regexp.MustCompile(`\d+\.\d+`)
 
-// A program may be installed on this machine.
+// A program describes how to find a supported version of a tool on this machine.
 type program struct {
 	name string
 	// args make the program print its version.

@@ -9,7 +9,8 @@ import (
 	"path/filepath"
 )
 
-// An omission lists files of a Go module that a build leaves out. Their packages still exist.
+// An omission lists source files of a dependency that are emptied before a build, so that their
+// imports need not be compiled.
 type omission struct {
 	module string
 	files  []string

@@ -45,8 +45,9 @@ func run(ctx context.Context, progress io.Writer, steps []step) error {
 	return nil
 }
 
-// remaining estimates the remaining time from the speed of this machine so far. It returns "" below
-// a minute.
+// remaining formats the estimated remaining time, or returns "" below a minute. left and expected
+// are the costs of the unfinished and the finished steps. spent is how long the finished steps
+// really took, and elapsed how long the current one has run.
 func remaining(left, spent, expected, elapsed time.Duration) string {
 	if expected > 0 {
 		left = time.Duration(float64(left) * float64(spent) / float64(expected))

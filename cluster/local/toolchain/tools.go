@@ -44,6 +44,7 @@ func (t tool) file() string {
 		return t.module
 	}
 	name := path.Base(t.pkg)
+	// go build ignores a major version suffix such as /v3.
 	if strings.Trim(name, "v0123456789") == "" {
 		name = path.Base(path.Dir(t.pkg))
 	}

@@ -30,8 +30,8 @@ const (
 // authMethods has the type of the auth method for each kind of role.
 var authMethods = map[Kind]string{KindKubernetesRole: methodKubernetes, KindAppRole: methodAppRole}
 
-// An Object is an ACL policy or a role of an auth method. It has no secrets, so errors can contain
-// the server's message.
+// An Object is an ACL policy or a role of an auth method. The client reads, writes and deletes all
+// kinds in the same way. They contain no secrets, so errors can quote the server.
 type Object struct {
 	Kind Kind
 	// Mount is the path of the auth method, without auth/. A policy has none.

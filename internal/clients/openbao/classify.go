@@ -11,8 +11,8 @@ import (
 // maxDetail is the maximum length of the server's message in an error, in bytes.
 const maxDetail = 256
 
-// Messages of the server. It uses the same status for different errors. The case differs between
-// versions.
+// Parts of error messages, which distinguish errors with the same HTTP status. They are compared in
+// lower case, because versions of the server capitalise them differently.
 const (
 	textNoRoute    = "no handler for route"
 	textNoPath     = "unsupported path"
@@ -30,6 +30,8 @@ const (
 	textRoleID     = "role_id already in use"
 	textConstraint = "at least one constraint"
 	textCIDR       = "failed to validate cidr"
+
+	// HTTP statuses of nodes that are not active. DR is a disaster recovery secondary.
 	statusDR       = 472
 	statusReplica  = 473
 	statusRedirect = http.StatusTemporaryRedirect
@@ -48,7 +50,7 @@ func (r request) classify(resp *response) *Error {
 	}
 	e := r.error(ReasonUnreachable, "")
 	e.Status = resp.status
-	says := func(wanted ...string) bool {
+	mentions := func(wanted ...string) bool {
 		for _, w := range wanted {
 			if strings.Contains(strings.ToLower(strings.Join(texts, "\n")), w) {
 				return true
@@ -64,32 +66,32 @@ func (r request) classify(resp *response) *Error {
 	case !fromOpenBao:
 		e.detail = detailNotOpenBao
 		return e
-	case resp.status == http.StatusServiceUnavailable && says(textSealed), resp.status != http.StatusForbidden && says(textNoInit, textNoInitYet):
+	case resp.status == http.StatusServiceUnavailable && mentions(textSealed), resp.status != http.StatusForbidden && mentions(textNoInit, textNoInitYet):
 		e.Reason, e.detail = ReasonSealed, "the server is sealed or not initialised"
 		return e
-	case resp.status >= 500 && says(textNotActive, textNoActive):
+	case resp.status >= 500 && mentions(textNotActive, textNoActive):
 		e.Reason, e.detail = ReasonStandby, "the node is not the active one"
 		return e
-	case resp.status == http.StatusNotFound && says(textNoRoute, textNoPath):
+	case resp.status == http.StatusNotFound && mentions(textNoRoute, textNoPath):
 		e.Reason = ReasonMountNotFound
 	case resp.status == http.StatusNotFound:
 		e.Reason = ReasonNotFound
 		if len(body.Data) > 0 {
-			e.deleted(body.Data)
+			e.markIfDeleted(body.Data)
 		}
 	case resp.status == http.StatusForbidden, resp.status == http.StatusUnauthorized:
 		e.Reason = ReasonPermissionDenied
-	case resp.status == http.StatusBadRequest && says(textCAS, textMetaCAS, textMetaGone):
+	case resp.status == http.StatusBadRequest && mentions(textCAS, textMetaCAS, textMetaGone):
 		e.Reason, e.detail = ReasonCASMismatch, "the KV secret was changed since it was read"
 		return e
-	case resp.status == http.StatusBadRequest && says(textUpgrading):
+	case resp.status == http.StatusBadRequest && mentions(textUpgrading):
 		e.detail = "the engine is being upgraded"
 		return e
-	case r.operation == opLogin && (resp.status == http.StatusBadRequest || says(textSecretID, textRole)):
+	case r.operation == opLogin && (resp.status == http.StatusBadRequest || mentions(textSecretID, textRole)):
 		// Some versions use the status of an internal error for a wrong secret ID.
 		e.Reason, e.detail = ReasonPermissionDenied, "the login failed"
 		return e
-	case r.operation == opWriteAppRole && says(textRoleID, textConstraint, textCIDR):
+	case r.operation == opWriteAppRole && mentions(textRoleID, textConstraint, textCIDR):
 		// The server uses the status of an internal error for these invalid settings.
 		e.Reason = ReasonRejected
 	case resp.status == http.StatusTooManyRequests, resp.status == http.StatusPreconditionFailed, resp.status >= 500:
@@ -105,9 +107,9 @@ func (r request) classify(resp *response) *Error {
 	return e
 }
 
-// deleted sets the reason to ReasonDeleted if the response has the metadata of a version that was
-// deleted or destroyed.
-func (e *Error) deleted(data json.RawMessage) {
+// markIfDeleted sets the reason to ReasonDeleted if the response has the metadata of a version that was
+// markIfDeleted or destroyed.
+func (e *Error) markIfDeleted(data json.RawMessage) {
 	var d struct {
 		Metadata struct {
 			Version   int  `json:"version"`

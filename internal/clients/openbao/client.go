@@ -96,7 +96,7 @@ func New(c Config) (*Client, error) {
 	if c.WrapTransport != nil {
 		transport = c.WrapTransport(transport)
 	}
-	cfg.HttpClient.Transport = limited{transport}
+	cfg.HttpClient.Transport = limitedTransport{transport}
 
 	ac, err := api.NewClient(cfg)
 	if err != nil {

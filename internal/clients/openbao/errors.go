@@ -129,7 +129,7 @@ func (r request) error(reason Reason, detail string) *Error {
 	}
 }
 
-// rejected converts an error of a validation. It returns nil for nil.
+// rejected wraps a validation error as ReasonRejected. It returns nil if err is nil.
 func (r request) rejected(err error) error {
 	if err == nil {
 		return nil

@@ -73,7 +73,7 @@ func (c *Client) ReadData(ctx context.Context, mount, path string, version int) 
 	}
 	m := a.Data.Metadata
 	if m.Version == 0 {
-		return nil, r.error(ReasonMountNotFound, kv2(mount).missing())
+		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
 	return &Data{Values: a.Data.Data, Version: m.Version, CustomMetadata: m.CustomMetadata}, nil
 }

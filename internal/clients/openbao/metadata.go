@@ -108,7 +108,7 @@ func (c *Client) ReadMetadata(ctx context.Context, mount, path string) (*Metadat
 	if a.Data.CurrentVersion == nil {
 		// This is the data of an engine of version 1, or the mount path includes a part of the path
 		// of the API.
-		return nil, r.error(ReasonMountNotFound, kv2(mount).missing())
+		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
 	c.setMount(kv2(mount), true)
 	a.Data.Metadata.CurrentVersion = *a.Data.CurrentVersion
@@ -180,8 +180,8 @@ const (
 	TagControlPlane = "terdut-control-plane"
 	TagOwnerUID     = "terdut-owner-uid"
 	TagOwner        = "terdut-owner"
-	// TagHolder is the UID of the BaoSecret that acts for the owner. Only this BaoSecret can delete
-	// the KV secret, because users cannot choose the UID of an object.
+	// TagHolder is the UID of the BaoSecret itself, while the owner can be its composite. Only this
+	// BaoSecret can delete the KV secret: users can forge an owner reference, but not a UID.
 	TagHolder = "terdut-holder"
 	// TagRetained marks the KV secret of a deleted owner.
 	TagRetained = "terdut-retained"

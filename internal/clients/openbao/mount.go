@@ -8,6 +8,10 @@ import (
 	"strings"
 )
 
+// This file verifies that a mount path has the expected secrets engine or auth method. Otherwise a
+// wrong path would look like a missing KV secret or role. A probePath is any API path below the
+// mount on which the token has capabilities.
+
 // authPrefix is the prefix of the paths of auth methods.
 const authPrefix = "auth/"
 
@@ -17,42 +21,42 @@ type engine struct{ path, kind, version string }
 
 func kv2(mount string) engine { return engine{path: mount, kind: "kv", version: "2"} }
 
-// missing returns the detail of ReasonMountNotFound.
-func (e engine) missing() string {
+// notMountedMessage returns the detail of ReasonMountNotFound.
+func (e engine) notMountedMessage() string {
 	if mount, ok := strings.CutPrefix(e.path, authPrefix); ok {
 		return fmt.Sprintf("no %s auth method is mounted at %q", e.kind, mount)
 	}
 	return fmt.Sprintf("no key-value engine version 2 is mounted at %q", e.path)
 }
 
-// at reports whether the path in a response is the path of the engine. The server returns the path
+// hasPath reports whether the path in a response is the path of the engine. The server returns the path
 // of an auth method with or without auth/.
-func (e engine) at(path string) bool {
+func (e engine) hasPath(path string) bool {
 	return path == e.path+"/" || authPrefix+path == e.path+"/"
 }
 
 // verifyNotFound checks the mount if err says that a KV secret or role does not exist. An engine of
 // another type or version gives the same response for every path.
-func (c *Client) verifyNotFound(ctx context.Context, e engine, below string, err error) error {
+func (c *Client) verifyNotFound(ctx context.Context, e engine, probePath string, err error) error {
 	if !IsNotFound(err) {
 		return err
 	}
-	if merr := c.checkMount(ctx, e, below); merr != nil {
+	if merr := c.checkMount(ctx, e, probePath); merr != nil {
 		return merr
 	}
 	return err
 }
 
 // requireMount checks the mount before the first request. An engine of another type or version
-// would accept some writes with another meaning. The token must have capabilities on the path below.
-func (c *Client) requireMount(ctx context.Context, e engine, below string) error {
+// would accept some writes with another meaning.
+func (c *Client) requireMount(ctx context.Context, e engine, probePath string) error {
 	c.mu.Lock()
 	known := c.mounts[e]
 	c.mu.Unlock()
 	if known {
 		return nil
 	}
-	return c.checkMount(ctx, e, below)
+	return c.checkMount(ctx, e, probePath)
 }
 
 func (c *Client) setMount(e engine, ok bool) {
@@ -62,7 +66,7 @@ func (c *Client) setMount(e engine, ok bool) {
 }
 
 // checkMount reads the type of the mount. Every token with capabilities below the mount can do that.
-func (c *Client) checkMount(ctx context.Context, e engine, below string) error {
+func (c *Client) checkMount(ctx context.Context, e engine, probePath string) error {
 	r := request{operation: opMount, method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
 	var a struct {
 		Data struct {
@@ -75,7 +79,7 @@ func (c *Client) checkMount(ctx context.Context, e engine, below string) error {
 	if IsPermissionDenied(err) {
 		// The server also denies this if the mount does not exist. A request below the mount tells
 		// the difference.
-		if berr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: below}, nil); IsMountNotFound(berr) {
+		if berr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: probePath}, nil); IsMountNotFound(berr) {
 			err = berr
 		}
 	}
@@ -87,10 +91,10 @@ func (c *Client) checkMount(ctx context.Context, e engine, below string) error {
 		}
 		return err
 	}
-	ok := a.Data.Type == e.kind && (e.version == "" || a.Data.Options["version"] == e.version) && e.at(a.Data.Path)
+	ok := a.Data.Type == e.kind && (e.version == "" || a.Data.Options["version"] == e.version) && e.hasPath(a.Data.Path)
 	c.setMount(e, ok)
 	if !ok {
-		return r.error(ReasonMountNotFound, e.missing())
+		return r.error(ReasonMountNotFound, e.notMountedMessage())
 	}
 	return nil
 }

@@ -69,12 +69,12 @@ func (c *Client) do(ctx context.Context, r request, out any) error {
 	if !IsPermissionDenied(err) {
 		return err
 	}
-	token, login := c.replace(ctx, token)
+	token, loggedIn := c.replaceToken(ctx, token)
 	if token == "" {
 		return err
 	}
 	err = c.sendAs(ctx, r, token, out)
-	if login && !IsPermissionDenied(err) {
+	if loggedIn && !IsPermissionDenied(err) {
 		c.allowReplace(ctx)
 	}
 	return err
@@ -139,11 +139,11 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 	return resp, nil
 }
 
-// limited limits the size of responses.
-type limited struct{ http.RoundTripper }
+// limitedTransport limits the size of responses.
+type limitedTransport struct{ http.RoundTripper }
 
 // RoundTrip implements http.RoundTripper.
-func (l limited) RoundTrip(r *http.Request) (*http.Response, error) {
+func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if err == nil {
 		resp.Body = &limitedBody{ReadCloser: resp.Body, left: maxResponse}
@@ -152,7 +152,7 @@ func (l limited) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // CloseIdleConnections is called by http.Client.
-func (l limited) CloseIdleConnections() {
+func (l limitedTransport) CloseIdleConnections() {
 	if c, ok := l.RoundTripper.(interface{ CloseIdleConnections() }); ok {
 		c.CloseIdleConnections()
 	}

@@ -84,10 +84,10 @@ type session struct {
 	ttl              time.Duration
 	expires, renewAt time.Time
 
-	// refused is the error of the last login. It is returned until retryAt, so that the users of a
+	// loginErr is the error of the last login. It is returned until retryAt, so that the users of a
 	// client do not repeat the login together.
-	refused error
-	retryAt time.Time
+	loginErr error
+	retryAt  time.Time
 	// replaceAt is the earliest time of the next login because of a denied request.
 	replaceAt time.Time
 }
@@ -130,13 +130,16 @@ func (c *Client) token(ctx context.Context) (string, error) {
 	return s.token, err
 }
 
+// refresh renews the token. If that fails, a client with an auth method logs in again.
 func (c *Client) refresh(ctx context.Context) error {
 	s := &c.session
 	if c.auth.Token != "" {
 		a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, c.auth.Token)
 		// A token that cannot be renewed is used until the server denies it. A token that was
 		// renewed before can be denied for a time, for example while its namespace is locked.
-		if err != nil && (time.Now().Before(s.expires) || !IsPermissionDenied(err) && ReasonOf(err) != ReasonRejected) {
+		renewedBefore := time.Now().Before(s.expires)
+		refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
+		if err != nil && (renewedBefore || !refused) {
 			return err
 		}
 		s.token = c.auth.Token
@@ -158,7 +161,7 @@ func (c *Client) refresh(ctx context.Context) error {
 func (c *Client) login(ctx context.Context) error {
 	s := &c.session
 	if time.Now().Before(s.retryAt) {
-		return s.refused
+		return s.loginErr
 	}
 	body := map[string]string{}
 	if a := c.auth.AppRole; a != nil {
@@ -173,7 +176,7 @@ func (c *Client) login(ctx context.Context) error {
 	r := request{operation: opLogin, path: "auth/" + c.auth.mount() + "/login", body: body}
 	a, err := c.authenticate(ctx, r, "")
 	if IsPermissionDenied(err) || IsMountNotFound(err) {
-		s.refused, s.retryAt = err, time.Now().Add(retryDelay)
+		s.loginErr, s.retryAt = err, time.Now().Add(retryDelay)
 	}
 	if err != nil {
 		return err
@@ -201,12 +204,12 @@ func (c *Client) authenticate(ctx context.Context, r request, token string) (a a
 	return a, c.sendAs(ctx, r, token, &a)
 }
 
-// replace returns another token after a request was denied, or "" if the request must not be
+// replaceToken returns another token after a request was denied, or "" if the request must not be
 // repeated. It also reports whether it logged in.
 //
 // The server does not say whether the token was revoked, its role has new policies, or the policies
 // do not allow the request. So the client logs in again, but not for each of many denied requests.
-func (c *Client) replace(ctx context.Context, denied string) (token string, login bool) {
+func (c *Client) replaceToken(ctx context.Context, denied string) (token string, loggedIn bool) {
 	s := &c.session
 	if c.auth.Token != "" || s.acquire(ctx) != nil {
 		return "", false
@@ -216,7 +219,8 @@ func (c *Client) replace(ctx context.Context, denied string) (token string, logi
 		return s.token, false
 	}
 	expired := !s.expires.IsZero() && time.Now().After(s.expires)
-	if time.Now().Before(s.replaceAt) && !expired || c.login(ctx) != nil {
+	tooSoon := time.Now().Before(s.replaceAt) && !expired
+	if tooSoon || c.login(ctx) != nil {
 		return "", false
 	}
 	s.replaceAt = time.Now().Add(replaceDelay)

@@ -15,8 +15,8 @@ type DatabaseSpec struct {
 	ConnectionLimit int
 }
 
-// changeDatabase is like transact, for statements that cannot run in a transaction. It holds the
-// advisory lock of the database's name instead.
+// changeDatabase reads the current facts and calls change under an advisory lock on the database
+// name. It uses no transaction, because CREATE DATABASE and DROP DATABASE cannot run in one.
 func (i *Instance) changeDatabase(ctx context.Context, r Reservation, change func(*session, *Facts) error) error {
 	return i.write(ctx, r, func(s *session) error {
 		key := lockKey(KindDatabase, r.Database)

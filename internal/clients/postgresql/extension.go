@@ -71,7 +71,7 @@ func (s *session) installed(ctx context.Context) (map[string]Extension, error) {
 // An AvailableExtension is an extension that the server offers.
 type AvailableExtension struct {
 	Name string
-	// Default is the default version. Versions can be created without an update.
+	// Default is the default version. Versions lists all that CREATE EXTENSION accepts.
 	Default  string
 	Versions []string
 }
@@ -217,7 +217,8 @@ func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current 
 	return err
 }
 
-// checkExtensionSQL reads the state for an extension, a version, the installed version and a schema.
+// checkExtensionSQL takes the name ($1), desired version ($2), installed version ($3) and schema
+// ($4) of an extension. The variables in checkExtension name its columns.
 const checkExtensionSQL = `SELECT e.name IS NOT NULL, v.schema IS NOT NULL,
 	$2 = '' OR v.version IS NOT NULL,
 	CASE WHEN $2 IN ('', $3) OR $3 = '' OR e.name IS NULL THEN true

@@ -17,8 +17,9 @@ const (
 	silentBeats = 2
 )
 
-// A Heartbeat lets a cluster recognise that it is a restored copy. A copy has the same identities
-// as the original, so the owners in the registry cannot distinguish them.
+// A Heartbeat is a timestamp that the provider regularly writes to both its provider config and the
+// registry in PostgreSQL. It lets a Kubernetes cluster detect that it was restored from a backup.
+// Such a copy has the same UIDs as the original, so ownership cannot distinguish them.
 //
 // The cluster stores Next in its provider config before it writes it to the registry. So the
 // registry always has Last or Next, even after an interruption. A copy has the heartbeat of its
@@ -71,8 +72,8 @@ type heartbeatMonitor struct {
 type heartbeatState int
 
 const (
-	inSync heartbeatState = iota
-	storeBehind
+	inSync      heartbeatState = iota
+	storeBehind                // The provider config must store the heartbeat of the registry first.
 	restoredCopy
 )
 

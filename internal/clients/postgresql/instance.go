@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// idleTimeout is the time after which an unused connection is closed, when another one is released.
+	// idleTimeout is how long a connection can stay unused. It is checked when a session is
+	// released.
 	idleTimeout = 5 * time.Minute
 	// closeTimeout is the time to wait until a connection is closed.
 	closeTimeout = 5 * time.Second
@@ -30,14 +31,15 @@ const (
 	firstBackoff = 20 * time.Millisecond
 )
 
-// A purpose is the use of a session.
+// A purpose says which role a session uses in which database. The management role is the role of
+// the provider config.
 type purpose int
 
 const (
 	management purpose = iota // The management role in its own databases. Only these sessions are reused.
 	tenant                    // The management role in the database of a tenant.
 	login                     // A role of a tenant in its database.
-	purposes
+	purposes                  // The number of purposes.
 )
 
 // Stats has the connections and statements of an Instance since it was created.
@@ -250,7 +252,8 @@ func (i *Instance) release(s *session) {
 	}
 }
 
-// closeIdle closes the idle sessions. It takes a slot for each, because take depends on that.
+// closeIdle closes the idle sessions. It holds a slot while it closes one, because take assumes
+// that each open connection is idle or has a slot.
 func (i *Instance) closeIdle() {
 	for {
 		i.slots[management] <- struct{}{}

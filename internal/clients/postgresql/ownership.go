@@ -7,6 +7,10 @@ import (
 	"time"
 )
 
+// This file decides whether an owner may create, change or adopt a role or database, which it calls
+// an object. It compares the object on the server with its row in the registry, the table in which
+// the provider records owners. The entry point is Facts.Check.
+
 // An Owner is the owner of a role or database in the registry.
 type Owner struct {
 	// ControlPlane is the uid of the namespace kube-system.
@@ -14,8 +18,9 @@ type Owner struct {
 	// UID is the uid of the owner, which is a composite or a managed resource.
 	UID             string
 	Namespace, Name string
-	// Holder is the uid of the managed resource that acts for the owner. It does not decide who
-	// owns a row. It decides which object can still change the row when the owner is deleted.
+	// Holder is the uid of the PGDatabase or PGLogin itself. It equals UID if there is no
+	// composite. Ownership ignores it, but only the holder can drop or retain the object during a
+	// deletion.
 	Holder string
 }
 

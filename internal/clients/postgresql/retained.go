@@ -7,6 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// This file marks and lists retained databases and roles, which stay on the server after their
+// Kubernetes object is deleted. A holder is the UID of the PGDatabase or PGLogin in a registry row.
+
 // Retain marks the database and its roles as retained.
 func (i *Instance) Retain(ctx context.Context, r Reservation) error {
 	return i.transact(ctx, r, func(s *session, f *Facts) error { return s.retain(ctx, f, r.Owner, f.rows()...) })
@@ -39,7 +42,7 @@ func (s *session) retain(ctx context.Context, f *Facts, o Owner, rows ...*Regist
 
 // A RetainedDatabase is a database that a deleted object left behind, with its roles.
 type RetainedDatabase struct {
-	// Names has no database for another role.
+	// Names.Database is empty if the entry is a role without a database.
 	Names
 
 	Owner Owner
@@ -50,8 +53,7 @@ type RetainedDatabase struct {
 	Size int64
 }
 
-// An Existing function returns the UIDs of all objects of a control plane that own databases and
-// roles, or that act for their owners.
+// An Existing function returns the UIDs of the owners and holders that still exist in Kubernetes.
 type Existing func(context.Context) (map[string]bool, error)
 
 // leftBehind selects the registry rows that are marked as retained, and those of the given holders.

@@ -27,7 +27,7 @@ func (c *Client) classify(r request, resp *response) *Error {
 	var body struct {
 		Error *string `json:"error"`
 	}
-	isAPIError := json.Unmarshal(resp.body, &body) == nil && body.Error != nil && !isPage(resp.header)
+	isAPIError := json.Unmarshal(resp.body, &body) == nil && body.Error != nil && !isHTML(resp.header)
 	// An error of the API means that nothing was changed. After an internal error, or an error of a
 	// proxy, a write may have been carried out.
 	e := r.unexpected(resp, "the response is not from the API")
@@ -55,7 +55,7 @@ func (c *Client) classify(r request, resp *response) *Error {
 		if d, ok := retryAfter(resp.header, time.Now()); ok && resp.status == http.StatusServiceUnavailable {
 			serverLimits.pause(c.server(), d)
 		}
-	case isPage(resp.header):
+	case isHTML(resp.header):
 		return e
 	case resp.status == http.StatusNotFound && isAPIError:
 		certain(ReasonNotFound, "it does not exist")

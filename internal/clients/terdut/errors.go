@@ -12,7 +12,7 @@ import (
 // A Reason classifies the error of a call.
 type Reason string
 
-// Reasons.
+// Reasons for which a call fails.
 const (
 	// ReasonNotFound means that the API says that the object does not exist, and accepts the key.
 	ReasonNotFound Reason = "NotFound"

@@ -103,6 +103,7 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 	r := get(teamPath(team)+"/escalation", "read escalation policy of team %d", team)
 	resp, err := c.send(ctx, r)
 	if IsNotFound(err) {
+		// Another request about the team distinguishes an empty policy from a missing team.
 		_, err = c.DeadmanSwitches(ctx, team)
 		return &EscalationPolicy{}, err
 	}
@@ -115,7 +116,7 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 	if err := r.decode(resp, &fields); err != nil {
 		return nil, err
 	}
-	if fields.Levels == nil && c.authenticated(ctx) != nil {
+	if fields.Levels == nil && c.verifyKey(ctx) != nil {
 		return nil, r.unexpected(resp, "the response has no levels") // The response may come from another API.
 	}
 	p := &EscalationPolicy{}

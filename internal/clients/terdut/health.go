@@ -22,11 +22,11 @@ func (c *Client) Healthy(ctx context.Context) (protocol string, err error) {
 // for the message of a condition. The account can be any existing service account.
 func (c *Client) Describe(ctx context.Context, account int64) (string, error) {
 	var v struct{ Version string }
-	version := c.do(ctx, request{operation: "read version", method: http.MethodGet, path: "/api/version", optional: true}, &v)
-	_, keys := c.ServiceAccountKeys(ctx, account)
+	versionErr := c.do(ctx, request{operation: "read version", method: http.MethodGet, path: "/api/version", optional: true}, &v)
+	_, keysErr := c.ServiceAccountKeys(ctx, account)
 	// No team has this id.
-	team := c.do(ctx, request{operation: "read team", method: http.MethodGet, path: teamPath(math.MaxInt32), optional: true}, nil)
-	for _, err := range []error{version, keys, team} {
+	teamErr := c.do(ctx, request{operation: "read team", method: http.MethodGet, path: teamPath(math.MaxInt32), optional: true}, nil)
+	for _, err := range []error{versionErr, keysErr, teamErr} {
 		if err != nil && !IsUnsupported(err) && !IsNotFound(err) {
 			return "", err
 		}
@@ -35,10 +35,10 @@ func (c *Client) Describe(ctx context.Context, account int64) (string, error) {
 	if text := c.printable(v.Version); text != "" {
 		facts = append(facts, "server version "+text)
 	}
-	if IsUnsupported(keys) {
+	if IsUnsupported(keysErr) {
 		facts = append(facts, "not supported: list keys")
 	}
-	if IsUnsupported(team) {
+	if IsUnsupported(teamErr) {
 		facts = append(facts, "not supported: read team by id")
 	}
 	return strings.Join(facts, "; "), nil

@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// This file limits the concurrent requests to each server, and stops all requests to a server for
+// the time in its Retry-After header. That time is called a pause.
+
 const (
 	// maxConcurrent is the maximum number of concurrent requests to a server.
 	maxConcurrent = 8
@@ -51,9 +54,9 @@ func (l *limits) update(server string, f func(*limit)) *limit {
 	return m
 }
 
-// enter waits for a free slot. The caller calls leave after the request. During a pause, enter
+// acquire waits for a free slot. The caller calls release after the request. During a pause, acquire
 // returns errPaused, because waiting would block a worker that other servers need.
-func (l *limits) enter(ctx context.Context, server string) (leave func(), err error) {
+func (l *limits) acquire(ctx context.Context, server string) (release func(), err error) {
 	slots := l.update(server, func(m *limit) { m.requests++ }).slots
 	select {
 	case slots <- struct{}{}:
@@ -61,17 +64,17 @@ func (l *limits) enter(ctx context.Context, server string) (leave func(), err er
 		l.update(server, func(m *limit) { m.requests-- })
 		return nil, ctx.Err()
 	}
-	leave = func() {
+	release = func() {
 		<-slots
 		l.update(server, func(m *limit) { m.requests-- })
 	}
 	var paused bool
 	l.update(server, func(m *limit) { paused = time.Until(m.pausedUntil) > 0 })
 	if paused {
-		leave()
+		release()
 		return nil, errPaused
 	}
-	return leave, nil
+	return release, nil
 }
 
 // pause stops requests to a server for a time. It never shortens a pause.

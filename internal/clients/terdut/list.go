@@ -97,9 +97,9 @@ func (c *Client) nextPage(r request, resp *response) (url.Values, error) {
 // relNext matches the parameters of a link to the next page.
 var relNext = regexp.MustCompile(`(?i);\s*rel="?next"?\s*(;|$)`)
 
-// named returns the item with a name, or nil. It compares the names again, because some servers
+// findByName returns the item with a name, or nil. It compares the names again, because some servers
 // return all names with this prefix.
-func named[T item](ctx context.Context, c *Client, r request, name string, nameOf func(T) string) (*T, error) {
+func findByName[T item](ctx context.Context, c *Client, r request, name string, nameOf func(T) string) (*T, error) {
 	r.query = url.Values{"name": {name}}
 	all, err := list[T](ctx, c, r)
 	if err != nil && !IsNotFound(err) {

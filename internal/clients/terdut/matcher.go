@@ -21,7 +21,7 @@ func CanonicalMatcher(m string) string {
 			escaped = true
 		case r == '"':
 			quoted = !quoted
-		case quoted:
+		case quoted: // Keep commas and spaces.
 		case r == ',':
 			parts = append(parts, part.String())
 			part.Reset()

@@ -54,7 +54,7 @@ type response struct {
 }
 
 // succeeded reports whether a response is a success of the API.
-func (r *response) succeeded() bool { return r.status >= 200 && r.status <= 299 && !isPage(r.header) }
+func (r *response) succeeded() bool { return r.status >= 200 && r.status <= 299 && !isHTML(r.header) }
 
 // A result is the decoded body of a response.
 type result interface {
@@ -85,10 +85,10 @@ func (c *Client) send(ctx context.Context, r request) (*response, error) {
 	if unsupported || (e.Reason == ReasonNotFound && !r.anonymous) {
 		// The response may come from another server at this address. It is valid only if that
 		// server accepts the key.
-		if no := c.authenticated(ctx); no != nil {
-			no.Operation, no.Uncertain = r.operation, r.isWrite()
-			no.detail = "the server reports that it does not exist, but the check of the key failed: " + no.detail
-			return nil, no
+		if keyErr := c.verifyKey(ctx); keyErr != nil {
+			keyErr.Operation, keyErr.Uncertain = r.operation, r.isWrite()
+			keyErr.detail = "the server reports that it does not exist, but the check of the key failed: " + keyErr.detail
+			return nil, keyErr
 		}
 	}
 	if unsupported {
@@ -99,14 +99,14 @@ func (c *Client) send(ctx context.Context, r request) (*response, error) {
 
 // Verify returns no error if the server accepts the key. Every key can list users.
 func (c *Client) Verify(ctx context.Context) error {
-	if e := c.authenticated(ctx); e != nil {
+	if e := c.verifyKey(ctx); e != nil {
 		return e
 	}
 	return nil
 }
 
-// authenticated verifies the key with a request that every key is allowed to send.
-func (c *Client) authenticated(ctx context.Context) *Error {
+// verifyKey verifies the key with a request that every key is allowed to send.
+func (c *Client) verifyKey(ctx context.Context) *Error {
 	r := request{operation: "verify key", method: http.MethodGet, path: "/api/users"}
 	resp, err := c.exchange(ctx, r)
 	if err != nil {
@@ -138,14 +138,14 @@ func (c *Client) exchange(ctx context.Context, r request) (*response, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 
-	leave, err := serverLimits.enter(ctx, c.server())
+	release, err := serverLimits.acquire(ctx, c.server())
 	switch {
 	case errors.Is(err, errPaused):
 		return nil, r.error(ReasonRateLimited, errPaused.Error())
 	case err != nil:
 		return nil, r.unreachable(err)
 	}
-	defer leave()
+	defer release()
 
 	// A write without a connection was not sent, so it is not uncertain.
 	var connected atomic.Bool
@@ -211,8 +211,8 @@ func (r request) unexpected(resp *response, detail string) *Error {
 	return &Error{Reason: ReasonNotAPI, Operation: r.operation, Status: resp.status, Uncertain: r.isWrite(), detail: detail}
 }
 
-// isPage reports whether a response is an HTML page. The API never sends one, but proxies do.
-func isPage(h http.Header) bool {
+// isHTML reports whether a response is an HTML page. The API never sends one, but proxies do.
+func isHTML(h http.Header) bool {
 	t, _, err := mime.ParseMediaType(h.Get("Content-Type"))
 	return err == nil && (t == "text/html" || t == "application/xhtml+xml")
 }

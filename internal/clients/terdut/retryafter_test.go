@@ -32,14 +32,14 @@ func TestPauseIsPerServer(t *testing.T) {
 		l.pause("a", time.Minute)
 		l.pause("a", time.Second)
 		time.Sleep(59 * time.Second)
-		if _, err := l.enter(t.Context(), "a"); !errors.Is(err, errPaused) {
+		if _, err := l.acquire(t.Context(), "a"); !errors.Is(err, errPaused) {
 			t.Errorf("during the pause: %v", err)
 		}
-		if _, err := l.enter(t.Context(), "b"); err != nil {
+		if _, err := l.acquire(t.Context(), "b"); err != nil {
 			t.Errorf("another server: %v", err)
 		}
 		time.Sleep(time.Second)
-		leave, err := l.enter(t.Context(), "a")
+		leave, err := l.acquire(t.Context(), "a")
 		if err != nil {
 			t.Fatalf("after the pause: %v", err)
 		}

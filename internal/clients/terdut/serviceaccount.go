@@ -12,7 +12,7 @@ import (
 // A Scope of a service account.
 type Scope string
 
-// Scopes.
+// Scopes define what the keys of an account can access.
 const (
 	// ScopeInstance can access teams and service accounts.
 	ScopeInstance Scope = "instance"
@@ -93,8 +93,8 @@ type keyResponse struct {
 
 func (k keyResponse) complete() bool { return k.key(k.ID).complete() }
 
-// An issuedKey is a new key in a response (assumed): an object, or a string with the id in another
-// field.
+// An issuedKey decodes a new key from a response. The format is not documented, so it accepts the
+// field key or api_key, with either an object or a string whose id is in another field (assumed).
 type issuedKey struct {
 	Key    json.RawMessage `json:"key"`
 	APIKey json.RawMessage `json:"api_key"`
@@ -119,7 +119,7 @@ func (i issuedKey) key(id int64) APIKey {
 // there are several.
 func (c *Client) FindServiceAccount(ctx context.Context, name string) (*ServiceAccount, error) {
 	r := get("/api/service-accounts", "find service account %q", name)
-	return named(ctx, c, r, name, func(a ServiceAccount) string { return a.Name })
+	return findByName(ctx, c, r, name, func(a ServiceAccount) string { return a.Name })
 }
 
 // DeleteServiceAccount deletes an account with all its keys.

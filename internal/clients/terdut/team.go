@@ -48,7 +48,7 @@ func (c *Client) CreateTeam(ctx context.Context, name string) (*Team, error) {
 // several.
 func (c *Client) FindTeam(ctx context.Context, name string) (*Team, error) {
 	r := get("/api/teams", "find team %q", name)
-	return named(ctx, c, r, name, func(t Team) string { return t.Name })
+	return findByName(ctx, c, r, name, func(t Team) string { return t.Name })
 }
 
 // Team returns a team. The error satisfies IsNotFound if the team does not exist. If the server

@@ -98,11 +98,11 @@ type shell struct {
 
 // newShell returns a shell with kubectl, its plugin and psql.
 func newShell(ctx context.Context, p *product.Product) (*shell, error) {
-	own, err := product.Own(ctx)
+	tree, err := product.WorkingTree(ctx)
 	if err != nil {
 		return nil, err
 	}
-	plugin, err := images.Local(own.Dir).Binary(ctx, images.Plugin())
+	plugin, err := images.Local(tree.Dir).Binary(ctx, images.Plugin())
 	if err != nil {
 		return nil, err
 	}

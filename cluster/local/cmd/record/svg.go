@@ -36,7 +36,8 @@ type line struct {
 	Y, Top int
 	// Width of the text.
 	Width float64
-	// At is when it appears. A line that is typed takes a time, in some steps.
+	// At is when the line appears. Typing it lasts Takes seconds, with one step for each of its
+	// Chars.
 	At, Takes float64
 	Chars     int
 }

@@ -12,7 +12,8 @@ import (
 	"text/template"
 )
 
-// functions of templates. index is not documented as a function, because it is part of the syntax.
+// functions are the functions that templates can call. Error messages list them without index,
+// which they show as syntax.
 var functions = template.FuncMap{
 	"uriUser":  bounded(percentEncode),
 	"uriPath":  bounded(percentEncode),

@@ -78,8 +78,8 @@ type external struct {
 	*role.Client
 
 	instance *postgresql.Instance
-	// database is nil if the PGDatabase does not exist, or if otherConfig is true: its credential
-	// would be for another server.
+	// database is nil if the PGDatabase does not exist or uses another provider config, and so
+	// perhaps another server. otherConfig is true in the second case.
 	database    *v1alpha1.PGDatabase
 	otherConfig bool
 	// facts are those of the last Observe.

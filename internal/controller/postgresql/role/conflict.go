@@ -22,6 +22,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// This file handles two name conflicts: a Secret that another composite uses, and a role or
+// database with another owner. A Secret is "delivered" when External Secrets has written it.
+
 // deliveredFor returns the UID of the composite whose ExternalSecret controls the Secret, if any.
 func (c *Connector) deliveredFor(ctx context.Context, secret client.Object) (types.UID, error) {
 	ref := ptr.Deref(metav1.GetControllerOf(secret), metav1.OwnerReference{})

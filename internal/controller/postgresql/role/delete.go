@@ -11,6 +11,10 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// This file decides whether the deletion of a PGDatabase or PGLogin drops or retains its roles and
+// database. The object only touches those that it holds: their rows in the ownership registry
+// contain its UID.
+
 // reasonRoleKept is the reason of the event for a role that could not be dropped.
 const reasonRoleKept event.Reason = "RoleKept"
 
@@ -20,8 +24,8 @@ func Retains(mg setup.Object) bool {
 	return meta.WasDeleted(mg) && specOf(mg).deletionPolicy != commonv1alpha1.DeletionDelete
 }
 
-// MustDrop reports whether a deleted object has something to drop. held returns its reservation, like
-// Held. If the policy keeps the external resource, MustDrop calls retain instead.
+// MustDrop reports whether a deleted object still has a role or database to drop. The callback held
+// returns them, or nil. If the deletion policy keeps them, MustDrop calls retain and returns false.
 func (c *Client) MustDrop(ctx context.Context, mg setup.Object,
 	held func() (*postgresql.Reservation, error), retain func(context.Context, postgresql.Reservation) error,
 ) (bool, error) {
@@ -54,8 +58,8 @@ func (c *Client) Held(ctx context.Context, mg setup.Object) (*postgresql.Reserva
 	return nil, nil
 }
 
-// Holds reports whether the object last acted for the owner in a registry row. Only that proves that
-// the row belongs to it: the owner may not exist any more, and users can write any owner reference.
+// Holds reports whether a registry row has the UID of the object as its holder. The owner in the
+// row is no proof: it may already be deleted, and users can forge owner references.
 func (c *Connector) Holds(mg setup.Object, row *postgresql.RegistryRow) bool {
 	return row != nil && row.Owner.ControlPlane == c.ControlPlane && row.Owner.Holder == string(mg.GetUID())
 }

@@ -80,7 +80,8 @@ type Connector struct {
 	Owners   *owner.Resolver
 	Recorder event.Recorder
 
-	// These have the last Verification, and the UID of the delivered Secret, by the object's UID.
+	// Caches by the UID of the object: its last Verification, and the UID of the Secret in which
+	// SecretConflict found no conflict.
 	verifications, deliveredSecrets sync.Map
 }
 

@@ -18,6 +18,10 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// This file verifies a role by logging in with its password, and caches the result because new
+// sessions are expensive. The optional login check (spec.forProvider.loginCheck) also verifies the
+// credential in the application's Secret.
+
 // A Verification is the result of the checks that need a new session.
 type Verification struct {
 	At time.Time

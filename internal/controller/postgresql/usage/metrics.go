@@ -15,7 +15,7 @@ import (
 )
 
 // A collector exports the usage and the age of the password of each PGDatabase that exists when
-// Prometheus scrapes. A standby has no measurements.
+// Prometheus scrapes. A replica that is not the leader has no measurements.
 type collector struct{ meter *Meter }
 
 var (

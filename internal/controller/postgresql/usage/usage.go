@@ -84,8 +84,7 @@ func New(mgr ctrl.Manager, o setup.Options) *Meter {
 	}
 }
 
-// Setup starts the measurements. The names of databases are only in metrics if an administrator
-// wants that.
+// Setup starts the measurements. Metrics for each database are optional, because they reveal names.
 func (m *Meter) Setup(mgr ctrl.Manager, o setup.Options) error {
 	if m.interval <= 0 {
 		return nil
@@ -250,7 +249,7 @@ func (u Usage) Report(current *v1alpha1.UsageObservation) *v1alpha1.UsageObserva
 	return &v1alpha1.UsageObservation{Size: was.Size, Connections: int32(u.Connections), ConnectionLimit: int32(u.ConnectionLimit)}
 }
 
-// differs reports whether two values differ by at least the minimum, and by a fifth of a whole.
+// differs reports whether a and b differ by at least minimum and by at least 20% of whole.
 func differs(a, b, minimum, whole int64) bool { return max(a-b, b-a) >= max(minimum, whole/5) }
 
 // format rounds a size up to whole mebibytes, or from 10Gi on to whole gibibytes.

@@ -25,8 +25,8 @@ func newArgoRollout() client.Object {
 	return u
 }
 
-// deploymentOf returns a Rollout as the Deployment that it replaces. Its spec has the same fields,
-// see https://argo-rollouts.readthedocs.io/en/stable/features/specification/.
+// deploymentOf converts an Argo Rollout to a Deployment, so that the same code checks both. See
+// https://argo-rollouts.readthedocs.io/en/stable/features/specification/.
 func deploymentOf(u *unstructured.Unstructured) (*appsv1.Deployment, error) {
 	r := struct {
 		Metadata metav1.ObjectMeta `json:"metadata"`

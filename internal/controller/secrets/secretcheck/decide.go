@@ -44,7 +44,8 @@ type decision struct {
 	injections []dueInjection
 	// contract is the UID that a workload must approve for restarts and injection.
 	contract string
-	// next is the next time at which the decision can change by itself. Zero means never.
+	// next is when time alone can change the decision, as when a certificate expires. Zero is
+	// never.
 	next time.Time
 }
 
@@ -69,6 +70,7 @@ func undecided(spec contract.Spec, satisfied condition, reason contract.Reason) 
 	return v
 }
 
+// decide evaluates a contract against the objects that gather has read. It does no I/O.
 func decide(spec contract.Spec, f facts, now time.Time) decision {
 	if !f.check.SpecValid {
 		v := undecided(spec, outcome(specReason(f.check)), contract.ReasonInvalidSpec)
@@ -140,7 +142,7 @@ func combine(conditions []condition) condition {
 	return outcome(contract.ReasonNone)
 }
 
-// changesAt adds a time at which the decision can change by itself.
+// changesAt sets next to t if t is earlier.
 func (v *decision) changesAt(t time.Time) {
 	if !t.IsZero() && (v.next.IsZero() || t.Before(v.next)) {
 		v.next = t

@@ -19,6 +19,10 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract/consume"
 )
 
+// This file implements injection.mode EnvVars: the provider adds environment variables that refer
+// to the Secret to the Pod template of a workload. The workload must approve this with annotations.
+// Observe calls decideInjections, and Update calls inject.
+
 const (
 	// injectionManager is the field manager of the variables that the provider adds.
 	injectionManager = "provider-terdut-injection"
@@ -28,7 +32,7 @@ const (
 	eventInjected event.Reason = "AddedVariables"
 )
 
-// An injection decides about one workload.
+// An injection has the inputs for the decision whether one workload gets variables.
 type injection struct {
 	*facts
 	workload
@@ -76,7 +80,7 @@ func (v *decision) decideInjections(spec contract.Spec, f *facts) {
 
 // decide returns ReasonNone if the provider must add the missing variables now.
 func (i *injection) decide() contract.Reason {
-	switch r := consume.Check(i.template, i.target).Reason; r { // The others do not prevent the injection.
+	switch r := consume.Check(i.template, i.target).Reason; r { // Other reasons do not prevent the injection.
 	case contract.ReasonEnvConflict, contract.ReasonContainerNotFound, contract.ReasonEvaluationBudgetExceeded:
 		return r
 	}
@@ -158,7 +162,7 @@ type dueInjection struct {
 	patch     []any
 }
 
-// inject adds variables to the workloads that are due, also if another one cannot be changed.
+// inject applies the patches that Observe has prepared. A failed patch does not stop the others.
 func (e *external) inject(ctx context.Context, mg *v1alpha1.SecretCheck) error {
 	var errs []error
 	for _, d := range e.decision.injections {
