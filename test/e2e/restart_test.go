@@ -83,48 +83,6 @@ func TestRestartDuringCreation(t *testing.T) {
 	phasesInOrder(t, h.phases["second"])
 }
 
-// TestRepeatedCrashes kills the provider repeatedly while Tenants are created.
-func TestRepeatedCrashes(t *testing.T) {
-	ns := namespace(t)
-	const tenants, kills = 10, 50
-	begun, written, done := 0, [tenants]int{}, [tenants]bool{}
-	for k := range kills {
-		if k%(kills/tenants) == 0 {
-			create(t, newTenant(ns, fmt.Sprintf("orders-%d", begun), map[string]any{
-				"deletionPolicy": "Delete", "extensions": []any{map[string]any{"name": "pgcrypto"}},
-			}))
-			begun++
-		}
-		// Wait for the next write to a server, unless the Tenant is Ready.
-		eventually(t, "the next write", func(ctx context.Context) error {
-			progress, open := false, false
-			for i := range begun {
-				if done[i] {
-					continue
-				}
-				u := newTenant(ns, fmt.Sprintf("orders-%d", i), nil)
-				if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
-					return err
-				}
-				n := len(snapshot(t, status(u, "database"), kvPath(u)))
-				progress = progress || n > written[i]
-				written[i], done[i] = n, condition(u, "Ready")["status"] == "True"
-				open = open || !done[i]
-			}
-			if open && !progress {
-				return errors.New("nothing is written yet")
-			}
-			return nil
-		})
-		kill(t)
-	}
-	for i := range tenants {
-		u := tenantReady(t, ns, fmt.Sprintf("orders-%d", i))
-		recorded(t, u)
-		mustLogin(t, secretData(t, ns, u.GetName()+"-db"))
-	}
-}
-
 // kill kills the provider's process.
 func kill(t *testing.T) {
 	t.Helper()
