@@ -187,7 +187,7 @@ spec:
           key: password
           name: payments-2d0815dc03
       secondLogin:
-        name: shop_orders_3a58c7cb78
+        name: shop_payments_d172ea25bf
         overlap: 24h0m0s
         usernameKey: username
     restrictNames: true
