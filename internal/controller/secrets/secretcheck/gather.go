@@ -202,6 +202,12 @@ func (e *external) approved(ctx context.Context, mg *v1alpha1.SecretCheck, spec 
 // sameChecks reports whether a contract has the same rules for the Secret as its SecretCheck. The
 // ExternalSecret and the policy can differ: the function sets them for a Secret that it provisions.
 func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractParameters) bool {
+	// A TerdutServer has no rules. It only needs to know when its password changes, and the grant
+	// names the Secret.
+	if kind := composite.GetKind(); kind == "TerdutServer" || kind == "XTerdutServer" {
+		s := contract.NewSpec(check, nil)
+		return len(s.Rules) == 1 && slices.Equal(contract.RuleTypes(s.Rules), []string{contract.RuleRequired}) && len(s.Workloads) == 0 && s.MaxAge == nil
+	}
 	c := struct {
 		Spec v1alpha1.ContractParameters `json:"spec"`
 	}{}

@@ -154,6 +154,15 @@ func TestGrants(t *testing.T) {
 			Controller: &yes}}
 	}
 	const spec = "{secretRef: {name: orders-db}, requiredKeys: [{name: token, required: false}, {name: password, pattern: ^S}]}"
+	server := contractOf("{replicas: 1}")
+	server.SetKind("TerdutServer")
+	ofServer := func(change func(*v1alpha1.ContractParameters)) func(*v1alpha1.SecretCheck) {
+		return func(c *v1alpha1.SecretCheck) {
+			c.OwnerReferences[0].Kind = server.GetKind()
+			c.Spec.ForProvider.RequiredKeys = []v1alpha1.KeyRule{{Name: "password", NonEmpty: new(bool)}}
+			change(&c.Spec.ForProvider.ContractParameters)
+		}
+	}
 	for name, tc := range map[string]struct {
 		contract *unstructured.Unstructured
 		mod      func(*v1alpha1.SecretCheck)
@@ -175,6 +184,13 @@ func TestGrants(t *testing.T) {
 		"contract changed": {
 			contractOf("{secretRef: {name: orders-db}, requiredKeys: [{name: token}]}"), func(*v1alpha1.SecretCheck) {}, "False AccessNotApproved",
 		},
+		"TerdutServer is approved": {server, ofServer(func(*v1alpha1.ContractParameters) {}), "True RulesSatisfied"},
+		"TerdutServer cannot check a pattern": {server, ofServer(func(p *v1alpha1.ContractParameters) {
+			p.RequiredKeys[0].Pattern = "^S"
+		}), "False AccessNotApproved"},
+		"TerdutServer cannot check another Secret": {server, ofServer(func(p *v1alpha1.ContractParameters) {
+			p.SecretRef.Name = "billing-db"
+		}), "False AccessNotApproved"},
 		"owner is not a contract": {contractOf("{secretRef: orders-db}"), func(*v1alpha1.SecretCheck) {}, "False AccessNotApproved"},
 	} {
 		t.Run("composed: "+name, func(t *testing.T) {
