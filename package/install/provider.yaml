@@ -155,6 +155,11 @@ spec:
       o == null || o.metadata.?ownerReferences.orValue([]).exists(r, r.kind == 'SecretCheck')) ||
       variables.resource in ['/secrets', '/serviceaccounts/token'] || variables.isWorkload
     message: the provider's ServiceAccount is not allowed to write this, see docs/security.md
+  # kubectl terdut sends the credentials of an administrator to the address in a provider config.
+  - expression: >-
+      !(request.resource.resource in ['providerconfigs', 'clusterproviderconfigs']) || request.operation != 'UPDATE' ||
+      object.spec == oldObject.spec
+    message: the provider may not change the spec of a provider config
   # It requests short tokens to log in to OpenBao. A token for the API server would be a new
   # identity that outlives the stolen one.
   - expression: >-

@@ -17,10 +17,13 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/yaml"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -30,6 +33,7 @@ import (
 	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
 // TestProfiles verifies that the provider can write everything that it writes, with the roles of
@@ -105,6 +109,14 @@ func providerWrites(t *testing.T, provider client.Client) {
 		if err != nil {
 			t.Errorf("%s: %v", what, err)
 		}
+	}
+
+	for u := range createConfigs(t) {
+		pc := resource.MustCreateObject(u.GroupVersionKind(), provider.Scheme()).(client.Object)
+		must("read a config", provider.Get(ctx, client.ObjectKeyFromObject(u), pc))
+		must("add the finalizer of a config", setup.PatchConfigFinalizer(ctx, provider, pc, controllerutil.AddFinalizer))
+		must("patch the status of a config", provider.Status().Patch(ctx, pc, client.RawPatch(types.MergePatchType, []byte(`{"status":{"users":1}}`))))
+		must("remove the finalizer of a config", setup.PatchConfigFinalizer(ctx, provider, pc, controllerutil.RemoveFinalizer))
 	}
 
 	db := newDatabase()
@@ -313,6 +325,44 @@ func TestForbiddenUpdatesAreRefused(t *testing.T) {
 			if !refusedBy("provider-terdut-writes", err) {
 				t.Errorf("the provider can patch %T with %s: %v", o, patch, err)
 			}
+		}
+	}
+}
+
+// createConfigs creates a provider config of each kind, and returns each with a patch of its address.
+// Some values change when they are converted to Go types and back.
+func createConfigs(t *testing.T) map[*unstructured.Unstructured]string {
+	t.Helper()
+	configs := map[*unstructured.Unstructured]string{}
+	for _, c := range []struct{ group, spec, address string }{
+		{"postgresql", `{host: db, verifyInterval: 1h, adoptRetained: false, credentials: {secretRef: {%s}}}`, `{"host":"other"}`},
+		{"openbao", `{address: "https://bao", adoptRetained: false, auth: {token: {secretRef: {%s, key: x}}}}`, `{"address":"https://other"}`},
+		{"oncall", `{endpoint: "https://terdut", secretRef: {%s, key: x}}`, `{"endpoint":"https://other"}`},
+	} {
+		for kind, secret := range map[string]string{"ProviderConfig": "name: x", "ClusterProviderConfig": "name: x, namespace: shop"} {
+			u := &unstructured.Unstructured{}
+			if err := yaml.Unmarshal(fmt.Appendf(nil, "spec: "+c.spec, secret), &u.Object); err != nil {
+				t.Fatal(err)
+			}
+			u.SetAPIVersion(c.group + ".terdut.ryuvia.com/v1alpha1")
+			u.SetKind(kind)
+			u.SetGenerateName("config-")
+			if kind == "ProviderConfig" {
+				u.SetNamespace("shop")
+			}
+			create(t, u)
+			configs[u] = `{"spec":` + c.address + `}`
+		}
+	}
+	return configs
+}
+
+func TestProviderCannotChangeAddressOfConfig(t *testing.T) {
+	awaitPolicies(t)
+	for pc, patch := range createConfigs(t) {
+		err := as(t, providerUser, "system:masters").Patch(t.Context(), pc, client.RawPatch(types.MergePatchType, []byte(patch)), client.DryRunAll)
+		if !refusedBy("may not change the spec of a provider config", err) {
+			t.Errorf("the provider can patch a %s with %s: %v", pc.GetKind(), patch, err)
 		}
 	}
 }

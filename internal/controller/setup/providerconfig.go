@@ -144,10 +144,8 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 		return reconcile.Result{RequeueAfter: probeRetryInterval}, r.updateStatus(ctx, original, pc)
 	}
 
-	if controllerutil.AddFinalizer(pc, configFinalizer) {
-		if err := r.kube.Update(ctx, pc); err != nil {
-			return reconcile.Result{}, errors.Wrap(err, "cannot add finalizer")
-		}
+	if err := PatchConfigFinalizer(ctx, r.kube, pc, controllerutil.AddFinalizer); err != nil {
+		return reconcile.Result{}, errors.Wrap(err, "cannot add finalizer")
 	}
 	nextProbe, err := r.probe(ctx, pc)
 	if err != nil {
@@ -221,10 +219,17 @@ func (r *configReconciler) version(ctx context.Context, pc resource.ProviderConf
 func (r *configReconciler) finalize(ctx context.Context, pc resource.ProviderConfig) error {
 	r.group.Forget(pc.GetUID())
 	r.forget(pc)
-	if !controllerutil.RemoveFinalizer(pc, configFinalizer) {
+	return errors.Wrap(client.IgnoreNotFound(PatchConfigFinalizer(ctx, r.kube, pc, controllerutil.RemoveFinalizer)), "cannot remove finalizer")
+}
+
+// PatchConfigFinalizer adds or removes the finalizer of a provider config. An update would rewrite
+// the spec, for example 1h as 1h0m0s, which the admission policy provider-terdut-writes refuses.
+func PatchConfigFinalizer(ctx context.Context, kube client.Writer, pc client.Object, change func(client.Object, string) bool) error {
+	patch := client.MergeFromWithOptions(pc.DeepCopyObject().(client.Object), client.MergeFromWithOptimisticLock{})
+	if !change(pc, configFinalizer) {
 		return nil
 	}
-	return errors.Wrap(client.IgnoreNotFound(r.kube.Update(ctx, pc)), "cannot remove finalizer")
+	return errors.Wrap(kube.Patch(ctx, pc, patch), "cannot patch provider config")
 }
 
 // forget makes the next reconcile probe the server.
