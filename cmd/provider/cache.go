@@ -33,12 +33,13 @@ func cacheOptions(own string, watched ...string) cache.Options {
 // strip removes the parts of an object that the provider does not read. The cache has only the
 // metadata of Secrets and workloads. strip also removes their annotations, because kubectl apply
 // copies the data of a Secret into one. It keeps those that name the owner of a credential, and those
-// with which a workload approves a contract.
+// with which a workload approves a contract and controls restarts.
 func strip(in any) (any, error) {
 	if m, ok := in.(*metav1.PartialObjectMetadata); ok {
 		maps.DeleteFunc(m.Annotations, func(name, _ string) bool {
 			return !strings.HasPrefix(name, credential.OwnerAnnotations) &&
-				name != secretsv1alpha1.AnnotationApprovedContract && name != secretsv1alpha1.AnnotationApprovedVariables
+				name != secretsv1alpha1.AnnotationApprovedContract && name != secretsv1alpha1.AnnotationApprovedVariables &&
+				name != secretsv1alpha1.AnnotationReloadsSecrets && name != secretsv1alpha1.AnnotationAllowRecreate
 		})
 	}
 	return cache.TransformStripManagedFields()(in)

@@ -61,7 +61,7 @@ var Restarts = &Table{
 			Action: "let an administrator allow it", Link: "restarts.md#switch-it-on"},
 		{Names: names{"RestartNotApproved"}, Meaning: "the workload does not approve this contract", Action: "let its owner change the annotation in the message"},
 		{Names: names{"UnsupportedRolloutStrategy"}, Meaning: "the Deployment is paused, or the update strategy does not replace all Pods step by step",
-			Action: "restart it yourself"},
+			Action: "restart it yourself, or allow `Recreate`", Link: "restarts.md#annotations-of-the-workload"},
 	},
 }
 

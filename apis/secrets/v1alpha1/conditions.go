@@ -33,3 +33,11 @@ const AnnotationApprovedContract = "terdut.ryuvia.com/approved-contract-uid"
 // contract is allowed to add, separated by spaces. Each has the format
 // CONTAINER/VARIABLE=SECRET/KEY.
 const AnnotationApprovedVariables = "terdut.ryuvia.com/approved-variables"
+
+// AnnotationReloadsSecrets is an annotation of a workload with the names of Secrets, separated by
+// spaces. The workload reads their mounted files again when they change, so they cause no restart.
+const AnnotationReloadsSecrets = "terdut.ryuvia.com/reloads-secrets"
+
+// AnnotationAllowRecreate is an annotation of a Deployment. With the value "true", approved contracts
+// restart it although the strategy Recreate causes downtime.
+const AnnotationAllowRecreate = "terdut.ryuvia.com/allow-recreate"

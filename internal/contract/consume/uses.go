@@ -56,6 +56,14 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 }
 
 // uses collects the references of one pod to the Secret.
+// ContainerUses returns the references of one container of a pod, with the volumes that it mounts.
+func ContainerUses(pod *corev1.PodSpec, c corev1.Container, target Target) []Use {
+	mounted := slices.DeleteFunc(slices.Clone(pod.Volumes), func(v corev1.Volume) bool {
+		return !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name })
+	})
+	return Uses(&corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: mounted}, target)
+}
+
 type uses struct {
 	target Target
 	list   []Use

@@ -98,7 +98,8 @@ var messages = map[contract.Reason]string{
 		"an administrator must apply provider-restarts.yaml in this namespace.",
 	contract.ReasonRestartNotApproved: "{workload} runs with old values of Secret {secret}, and does not allow this contract to restart it.",
 	contract.ReasonUnsupportedRolloutStrategy: "{workload} runs with old values of Secret {secret}. Restart it by hand: it is paused, " +
-		"or its update strategy does not replace all Pods.",
+		"or its update strategy does not replace all Pods step by step. " +
+		"To allow Recreate, set its annotation " + v1alpha1.AnnotationAllowRecreate + " to true.",
 }
 
 // injectionMessages say why a workload does not have the variables of the contract yet.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -30,8 +32,7 @@ const (
 	// settleTime is how long the data of a Secret must be unchanged before workloads are restarted.
 	settleTime = 10 * time.Second
 	// After a change of a Secret, the kubelet can start a container of an existing Pod with the
-	// previous environment variables for startTime, and with previous subPath files for
-	// fileUpdateTime.
+	// previous environment variables for startTime, and with previous files for fileUpdateTime.
 	startTime      = 5 * time.Second
 	fileUpdateTime = 2 * time.Minute
 	// restartInterval is the minimum time between two restarts of a workload.
@@ -228,7 +229,7 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	switch {
 	case !r.satisfied || r.usesInvalidSecret():
 		return contract.ReasonContractNotSatisfied
-	case !r.rollingUpdate:
+	case !r.rollingUpdate && !r.allowsRecreate():
 		return contract.ReasonUnsupportedRolloutStrategy
 	case !r.approves(r.contract):
 		return contract.ReasonRestartNotApproved
@@ -244,6 +245,12 @@ func (r *restart) decide(now time.Time) contract.Reason {
 		return contract.ReasonRestartRequested
 	}
 	return contract.ReasonNone
+}
+
+// allowsRecreate reports whether the owner of a Deployment accepts the downtime of a restart.
+func (r *restart) allowsRecreate() bool {
+	d, ok := r.object.(*appsv1.Deployment)
+	return ok && !d.Spec.Paused && d.Annotations[v1alpha1.AnnotationAllowRecreate] == "true"
 }
 
 // usesInvalidSecret reports whether new Pods would get another Secret that is missing or invalid.
@@ -285,17 +292,28 @@ func (r *restart) outdated() (running, terminating bool) {
 // startedBefore reports whether a container can have read the Secret before the last change of the
 // data, and needs a restart to use the current data.
 func (r *restart) startedBefore(p *corev1.Pod) bool {
-	statuses := slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses)
-	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
-		i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == c.Name })
-		// A container that does not run reads the current data when it starts.
-		if i < 0 || statuses[i].State.Running == nil {
-			continue
+	if p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
+		return false
+	}
+	reloads := slices.Contains(strings.Fields(r.object.GetAnnotations()[v1alpha1.AnnotationReloadsSecrets]), r.target.Secret)
+	states := map[string]corev1.ContainerState{}
+	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		states[s.Name] = s.State
+	}
+	for i, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
+		// An init container can pass the values on, for example in a configuration file.
+		runsOnce := i < len(p.Spec.InitContainers) && ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+		var started metav1.Time
+		switch s := states[c.Name]; {
+		case s.Running != nil:
+			started = s.Running.StartedAt
+		case runsOnce && s.Terminated != nil && s.Terminated.ExitCode == 0:
+			started = s.Terminated.StartedAt
+		default:
+			continue // It reads the current data when it starts.
 		}
-		started := statuses[i].State.Running.StartedAt
-		alone := &corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: p.Spec.Volumes}
-		if slices.ContainsFunc(consume.Uses(alone, r.target), func(u consume.Use) bool {
-			return u.NeedsRestart && !started.After(r.changedAt.Add(r.delay(p, u.Form)))
+		if slices.ContainsFunc(consume.ContainerUses(&p.Spec, c, r.target), func(u consume.Use) bool {
+			return (u.NeedsRestart || runsOnce || !reloads) && !started.After(r.changedAt.Add(r.delay(p, u.Form)))
 		}) {
 			return true
 		}
@@ -308,10 +326,10 @@ func (r *restart) delay(p *corev1.Pod, form string) time.Duration {
 	switch {
 	case r.restart.created || !p.CreationTimestamp.Before(&r.changedAt):
 		return 0
-	case form == consume.FormSubPath:
-		return fileUpdateTime
+	case form == consume.FormEnv || form == consume.FormEnvFrom:
+		return startTime
 	}
-	return startTime
+	return fileUpdateTime
 }
 
 // restart restarts the workloads that are due, also if another one cannot be restarted. The Secret

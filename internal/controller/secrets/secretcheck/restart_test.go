@@ -129,6 +129,11 @@ func (c *cluster) control() {
 				Name: container.Name, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(c.at)}},
 			})
 		}
+		for _, container := range pod.Spec.InitContainers {
+			pod.Status.InitContainerStatuses = append(pod.Status.InitContainerStatuses, corev1.ContainerStatus{
+				Name: container.Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: metav1.NewTime(c.at)}},
+			})
+		}
 		c.must(c.kube.Status().Update(c.t.Context(), pod))
 		c.rolledOut = template.DeepCopy()
 		c.rollouts++
@@ -276,7 +281,7 @@ func TestRestartedWorkloads(t *testing.T) {
 		},
 		"DaemonSet":               {daemonSet(appsv1.RollingUpdateDaemonSetStrategyType), 1, restarted},
 		"DaemonSet with OnDelete": {daemonSet(appsv1.OnDeleteDaemonSetStrategyType), 0, unsupported},
-		"Secret as files":         {mounted(""), 0, restarted},
+		"Secret as files":         {mounted(""), 1, restarted},
 		"Secret as a subPath":     {mounted("password"), 1, restarted},
 		"no approval":             {approvedDeployment(approveDeployment("")), 0, "False RestartNotApproved"},
 		"approval of another UID": {approvedDeployment(approveDeployment("earlier")), 0, "False RestartNotApproved"},
@@ -702,6 +707,7 @@ func TestRestartedContainer(t *testing.T) {
 		"environment, at once": {approvedDeployment(), time.Second, 1},
 		"environment":          {approvedDeployment(), 8 * time.Second, 0},
 		"subPath":              {mounted("password"), 8 * time.Second, 1},
+		"files":                {mounted(""), 8 * time.Second, 1},
 		"subPath, later":       {mounted("password"), 3 * time.Minute, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -776,4 +782,61 @@ func TestRestartOfChangedSecret(t *testing.T) {
 	if _, err := e.Update(t.Context(), c.mg); !errors.Is(err, errTimeout) {
 		t.Errorf("Update(...): got error %v", err)
 	}
+}
+
+// inInitContainer makes the container of a Deployment an init container.
+func inInitContainer(d *appsv1.Deployment) {
+	pod := &d.Spec.Template.Spec
+	pod.InitContainers, pod.Containers = pod.Containers, []corev1.Container{{Name: "main"}}
+}
+
+func TestWorkloadsThatReadOnceAreRestarted(t *testing.T) {
+	unchanged := func(*appsv1.Deployment) {}
+	for name, tc := range map[string]struct {
+		workload *appsv1.Deployment
+		change   func(*appsv1.Deployment)
+		reloads  string
+		rollouts int
+	}{
+		"init container with a variable": {approvedDeployment(), inInitContainer, "", 1},
+		"init container cannot reload":   {mounted(""), inInitContainer, "orders-db", 1},
+		"variable cannot be reloaded":    {approvedDeployment(), unchanged, "orders-db", 1},
+		"subPath cannot be reloaded":     {mounted("password"), unchanged, "orders-db", 1},
+		"files are reloaded":             {mounted(""), unchanged, "mail orders-db", 0},
+		"another Secret is reloaded":     {mounted(""), unchanged, "mail", 1},
+		"volume is not mounted":          {mounted(""), func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].VolumeMounts = nil }, "", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tc.change(tc.workload)
+			tc.workload.Annotations[v1alpha1.AnnotationReloadsSecrets] = tc.reloads
+			c := newCluster(t, tc.workload)
+			c.write("two")
+			c.pass(5 * time.Minute)
+			c.want(tc.rollouts, "True NoRestartNeeded")
+		})
+	}
+}
+
+func TestEvictedPodCausesNoRestart(t *testing.T) {
+	c := newCluster(t, approvedDeployment(inInitContainer))
+	pod := &corev1.Pod{}
+	c.must(c.kube.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: "api-0"}, pod))
+	pod.Status.Phase = corev1.PodFailed
+	c.must(c.kube.Status().Update(t.Context(), pod))
+	c.write("two")
+	c.pass(time.Minute)
+	c.want(0, "True NoRestartNeeded")
+}
+
+func TestAllowedRecreateIsRestartedUnlessPaused(t *testing.T) {
+	c := newCluster(t, approvedDeployment(func(d *appsv1.Deployment) {
+		d.Spec.Strategy.Type, d.Spec.Paused = appsv1.RecreateDeploymentStrategyType, true
+		d.Annotations[v1alpha1.AnnotationAllowRecreate] = "true"
+	}))
+	c.write("two")
+	c.pass(time.Minute)
+	c.want(0, "False UnsupportedRolloutStrategy")
+	c.change(func(o client.Object) { o.(*appsv1.Deployment).Spec.Paused = false })
+	c.pass(time.Minute)
+	c.want(1, "True NoRestartNeeded")
 }

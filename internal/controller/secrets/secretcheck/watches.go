@@ -71,7 +71,7 @@ func (c *connector) watch(mgr ctrl.Manager, b *builder.Builder) {
 	}
 	b.Watches(&v1alpha1.SecretAccessGrant{}, enqueue(byGrant))
 
-	// Of the annotations of a workload, the cache has only the approvals.
+	// Of the annotations of a workload, the cache has only those that the provider reads.
 	changed := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	for kind, newObject := range workloadObjects {
 		if kind == argoRollout.Kind {
