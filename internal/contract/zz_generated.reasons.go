@@ -90,6 +90,8 @@ const (
 	ReasonRestartNotPermitted xpv2.ConditionReason = "RestartNotPermitted"
 	// Restarts: the provider restarts the workload soon, or its Pods are being replaced.
 	ReasonRestartRequested xpv2.ConditionReason = "RestartRequested"
+	// Restarts: a user or controller has reverted the restart. The provider does not repeat it for the same data.
+	ReasonRestartReverted xpv2.ConditionReason = "RestartReverted"
 	// Restarts: no container runs with old values.
 	ReasonRolloutCompleted xpv2.ConditionReason = "RolloutCompleted"
 	// Restarts: the provider restarts the workload soon, or its Pods are being replaced.

@@ -52,6 +52,8 @@ var Restarts = &Table{
 		{Names: names{"RestartRequested", "RolloutInProgress"}, Class: Progressing,
 			Meaning: "the provider restarts the workload soon, or its Pods are being replaced", Action: "wait"},
 		{Names: names{"RolloutStuck"}, Meaning: "the new Pods do not become available", Action: "check the events and logs of these Pods"},
+		{Names: names{"RestartReverted"}, Meaning: "a user or controller has reverted the restart. The provider does not repeat it for the same data",
+			Action: "replace the Pods yourself, and let that controller keep the annotations of the Pod template"},
 		{Names: names{"ContractNotSatisfied"},
 			Meaning: "the Secret has changed, but `Satisfied` is not True, or another contract of the workload has an invalid Secret. " +
 				"The workload keeps the old values", Action: "correct the Secret"},

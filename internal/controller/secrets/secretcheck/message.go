@@ -96,6 +96,8 @@ var messages = map[contract.Reason]string{
 	contract.ReasonWorkloadReadFailed: "The provider cannot check {workload} now. It retries soon.",
 	contract.ReasonRestartNotPermitted: "The provider is not allowed to restart {workload} after a change of Secret {secret}: " +
 		"an administrator must apply provider-restarts.yaml in this namespace.",
+	contract.ReasonRestartReverted: "{workload} still runs with old values of Secret {secret}, because a user or controller has reverted its restart. " +
+		"Replace its Pods by hand.",
 	contract.ReasonRestartNotApproved: "{workload} runs with old values of Secret {secret}, and does not allow this contract to restart it.",
 	contract.ReasonUnsupportedRolloutStrategy: "{workload} runs with old values of Secret {secret}. Restart it by hand: it is paused, " +
 		"or its update strategy does not replace all Pods step by step. " +

@@ -164,10 +164,10 @@ func (v *decision) decideRestarts(spec contract.Spec, f *facts, now time.Time) {
 	var conditions []condition
 	for i, w := range f.workloads {
 		switch {
-		case w.err != nil && !notServed(w.err):
+		case w.err != nil:
 			conditions = append(conditions, unreadableWorkload(w.err))
 			continue
-		case w.err != nil || w.selector == nil:
+		case w.selector == nil:
 			continue // There are no Pods that can be replaced.
 		}
 		r := restart{
@@ -226,6 +226,14 @@ func (r *restart) decide(now time.Time) contract.Reason {
 		return contract.ReasonRolloutInProgress
 	}
 
+	return r.obstacle(state, now)
+}
+
+// obstacle returns why a workload with old values is not restarted now, or ReasonNone.
+func (r *restart) obstacle(state rollout, now time.Time) contract.Reason {
+	// There is one restart for each change of the data. Otherwise the provider and a controller that
+	// reverts the restart would replace Pods for ever. A restart within settleTime was for earlier data.
+	attempted := r.previous.Time != nil && r.previous.Time.Sub(r.changedAt.Time) >= settleTime
 	switch {
 	case !r.satisfied || r.usesInvalidSecret():
 		return contract.ReasonContractNotSatisfied
@@ -235,6 +243,10 @@ func (r *restart) decide(now time.Time) contract.Reason {
 		return contract.ReasonRestartNotApproved
 	case state == rolloutReplacing:
 		return contract.ReasonRolloutInProgress
+	case attempted && state == rolloutFailed:
+		return contract.ReasonRolloutStuck
+	case attempted:
+		return contract.ReasonRestartReverted
 	case now.Sub(r.changedAt.Time) < settleTime, r.previous.Time != nil && now.Sub(r.previous.Time.Time) < restartInterval:
 		return contract.ReasonRestartRequested
 	case !r.restart.loginVerified:

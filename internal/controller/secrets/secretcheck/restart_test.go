@@ -654,7 +654,7 @@ func TestRestarts(t *testing.T) {
 			c.pass(time.Minute)
 			c.want(0, "True NotConfigured")
 		},
-		"another controller removes the annotation": func(c *cluster) {
+		"a reverted restart is not repeated for the same data": func(c *cluster) {
 			c.write("two")
 			c.stopped = true
 			for range 60 {
@@ -668,14 +668,30 @@ func TestRestarts(t *testing.T) {
 				c.control()
 				c.stopped = true
 			}
-			if c.rollouts < 2 || c.rollouts > 6 {
-				c.t.Errorf("%d attempts in 5 minutes, want one each minute", c.rollouts)
-			}
 			c.stopped = false
-			c.pass(2 * time.Minute)
-			if got := conditionOf(c.mg, v1alpha1.TypeWorkloadsCurrent); got != current {
-				c.t.Errorf("WorkloadsCurrent is %s", got)
+			c.restartProvider()
+			c.pass(time.Hour)
+			c.want(1, "False RestartReverted")
+			c.write("three")
+			c.pass(time.Minute)
+			c.want(2, current)
+		},
+		"a refresh does not repeat a stuck restart": func(c *cluster) {
+			c.write("two")
+			c.stopped, c.failed = true, true
+			for range 3 {
+				c.pass(2 * time.Minute)
+				refresh(c)
 			}
+			c.want(0, "False RolloutStuck")
+			if restarts := len(c.events.list) - 1; restarts != 1 { // The first event is ContractReady.
+				c.t.Errorf("%d restarts, want 1", restarts)
+			}
+		},
+		"a misspelled workload is not current": func(c *cluster) {
+			c.mg.Spec.ForProvider.WorkloadRefs[0].Name = "missing"
+			c.reconcile()
+			c.want(0, "False WorkloadNotFound")
 		},
 		"a Pod becomes unavailable after the restart": func(c *cluster) {
 			c.write("two")
