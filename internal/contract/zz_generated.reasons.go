@@ -12,7 +12,7 @@ const (
 	// SecretCheck: the workload or container does not exist.
 	// Injection: the workload has a variable of this name with another source, or no such container.
 	ReasonContainerNotFound xpv2.ConditionReason = "ContainerNotFound"
-	// Restarts: the Secret has changed, but `Satisfied` is not True, or another contract of the workload has an invalid Secret. The workload keeps the old values.
+	// Restarts: the Secret has changed, but `Satisfied` is not True, or another contract of the workload has an invalid Secret or reports `RestartWouldBreakLogin`. The workload keeps the old values.
 	// Injection: the Secret does not satisfy the contract.
 	ReasonContractNotSatisfied xpv2.ConditionReason = "ContractNotSatisfied"
 	// SecretCheck: a value has hidden characters.
@@ -42,6 +42,8 @@ const (
 	ReasonExternalSecretTargetMismatch xpv2.ConditionReason = "ExternalSecretTargetMismatch"
 	// SecretCheck: the spec is invalid or uses an unimplemented feature.
 	ReasonFeatureNotEnabled xpv2.ConditionReason = "FeatureNotEnabled"
+	// Restarts: a container takes the password from the Secret, but not the user name, and a rotation changes both.
+	ReasonFixedUsername xpv2.ConditionReason = "FixedUsername"
 	// Injection: the workload does not approve this contract, or not all variables.
 	ReasonInjectionNotApproved xpv2.ConditionReason = "InjectionNotApproved"
 	// Injection: the provider has no permission to change workloads in this namespace.
@@ -92,6 +94,8 @@ const (
 	ReasonRestartRequested xpv2.ConditionReason = "RestartRequested"
 	// Restarts: a user or controller has reverted the restart. The provider does not repeat it for the same data.
 	ReasonRestartReverted xpv2.ConditionReason = "RestartReverted"
+	// Restarts: a container takes the password from the Secret, but not the user name, and a rotation changes both.
+	ReasonRestartWouldBreakLogin xpv2.ConditionReason = "RestartWouldBreakLogin"
 	// Restarts: no container runs with old values.
 	ReasonRolloutCompleted xpv2.ConditionReason = "RolloutCompleted"
 	// Restarts: the provider restarts the workload soon, or its Pods are being replaced.

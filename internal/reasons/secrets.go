@@ -52,11 +52,14 @@ var Restarts = &Table{
 		{Names: names{"RestartRequested", "RolloutInProgress"}, Class: Progressing,
 			Meaning: "the provider restarts the workload soon, or its Pods are being replaced", Action: "wait"},
 		{Names: names{"RolloutStuck"}, Meaning: "the new Pods do not become available", Action: "check the events and logs of these Pods"},
+		{Names: names{"FixedUsername", "RestartWouldBreakLogin"},
+			Meaning: "a container takes the password from the Secret, but not the user name, and a rotation changes both",
+			Action:  "take both from the Secret", Link: "restarts.md#fixed-user-names"},
 		{Names: names{"RestartReverted"}, Meaning: "a user or controller has reverted the restart. The provider does not repeat it for the same data",
 			Action: "replace the Pods yourself, and let that controller keep the annotations of the Pod template"},
 		{Names: names{"ContractNotSatisfied"},
-			Meaning: "the Secret has changed, but `Satisfied` is not True, or another contract of the workload has an invalid Secret. " +
-				"The workload keeps the old values", Action: "correct the Secret"},
+			Meaning: "the Secret has changed, but `Satisfied` is not True, or another contract of the workload has an invalid Secret " +
+				"or reports `RestartWouldBreakLogin`. The workload keeps the old values", Action: "correct the Secret"},
 		{Names: names{"LoginNotVerified"}, Meaning: "the provider has not logged in to the database with the Secret",
 			Action: "check the conditions of the PGDatabase or PGLogin"},
 		{Names: names{"RestartNotPermitted"}, Meaning: "the provider has no permission to restart workloads in this namespace",

@@ -96,6 +96,10 @@ var messages = map[contract.Reason]string{
 	contract.ReasonWorkloadReadFailed: "The provider cannot check {workload} now. It retries soon.",
 	contract.ReasonRestartNotPermitted: "The provider is not allowed to restart {workload} after a change of Secret {secret}: " +
 		"an administrator must apply provider-restarts.yaml in this namespace.",
+	contract.ReasonFixedUsername: "{workload} takes the password from Secret {secret}, but not the user name, and a rotation changes both. " +
+		"Take both from the Secret.",
+	contract.ReasonRestartWouldBreakLogin: "{workload} runs with old values, and is not restarted: it takes the password from Secret {secret}, " +
+		"but not the user name. Take both from the Secret before the previous credential ends.",
 	contract.ReasonRestartReverted: "{workload} still runs with old values of Secret {secret}, because a user or controller has reverted its restart. " +
 		"Replace its Pods by hand.",
 	contract.ReasonRestartNotApproved: "{workload} runs with old values of Secret {secret}, and does not allow this contract to restart it.",

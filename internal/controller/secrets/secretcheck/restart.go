@@ -62,6 +62,8 @@ type restartFacts struct {
 	// loginVerified is false while a PGDatabase or PGLogin has not logged in with this version of
 	// the Secret.
 	loginVerified bool
+	// loginKeys are empty unless a rotation changes the user name in the Secret.
+	loginKeys loginKeys
 	// invalid has Secrets by workload, see invalidSecrets.
 	invalid map[string][]string
 	// readErr is set if other contracts, PGDatabases or PGLogins cannot be read.
@@ -71,9 +73,12 @@ type restartFacts struct {
 // gatherRestart also reads the Pods of the workloads. Errors are facts, because Satisfied does not
 // depend on restarts.
 func (e *external) gatherRestart(ctx context.Context, mg *v1alpha1.SecretCheck, f *facts) *restartFacts {
-	verified, loginErr := e.loginVerified(ctx, f.secret)
+	databases, logins, loginErr := e.listLogins(ctx, mg.Namespace)
 	invalid, othersErr := e.invalidSecrets(ctx, mg)
-	r := &restartFacts{created: f.changedAt.Equal(&f.secret.CreationTimestamp), loginVerified: verified, invalid: invalid}
+	r := &restartFacts{
+		created: f.changedAt.Equal(&f.secret.CreationTimestamp), invalid: invalid,
+		loginVerified: loginVerified(f.secret, databases, logins), loginKeys: loginKeysOf(f.secret, databases),
+	}
 	if r.readErr = errors.Join(loginErr, othersErr); r.readErr != nil {
 		ctrl.LoggerFrom(ctx).Error(r.readErr, "cannot decide about restarts")
 	}
@@ -94,37 +99,42 @@ func (e *external) gatherRestart(ctx context.Context, mg *v1alpha1.SecretCheck, 
 	return r
 }
 
+// listLogins returns the objects of a namespace that can check the login with a Secret.
+func (e *external) listLogins(ctx context.Context, ns string) ([]postgresqlv1alpha1.PGDatabase, []postgresqlv1alpha1.PGLogin, error) {
+	databases, logins := &postgresqlv1alpha1.PGDatabaseList{}, &postgresqlv1alpha1.PGLoginList{}
+	for _, l := range []client.ObjectList{databases, logins} {
+		if err := e.live.List(ctx, l, client.InNamespace(ns)); err != nil && !notServed(err) {
+			return nil, nil, fmt.Errorf("cannot list PGDatabases and PGLogins: %w", err)
+		}
+	}
+	return databases.Items, logins.Items, nil
+}
+
 // loginVerified returns false if a PGDatabase or PGLogin checks the login with a Secret, and has not
 // logged in with this version of it. Its condition alone can be about the previous password, for
 // example while the server does not respond.
-func (e *external) loginVerified(ctx context.Context, s *corev1.Secret) (bool, error) {
-	databases, logins := &postgresqlv1alpha1.PGDatabaseList{}, &postgresqlv1alpha1.PGLoginList{}
-	for _, l := range []client.ObjectList{databases, logins} {
-		if err := e.live.List(ctx, l, client.InNamespace(s.Namespace)); err != nil && !notServed(err) {
-			return false, fmt.Errorf("cannot list PGDatabases and PGLogins: %w", err)
-		}
-	}
+func loginVerified(s *corev1.Secret, databases []postgresqlv1alpha1.PGDatabase, logins []postgresqlv1alpha1.PGLogin) bool {
 	verified := func(check *postgresqlv1alpha1.LoginCheck, version string, c xpv2.Condition) bool {
 		return check == nil || check.SecretRef.Name != s.Name || version == connect.Version(s) && c.Status == corev1.ConditionTrue
 	}
 	const t = postgresqlv1alpha1.TypeLoginVerified
-	for i := range databases.Items {
-		d := &databases.Items[i]
+	for i := range databases {
+		d := &databases[i]
 		if !verified(d.Spec.ForProvider.LoginCheck, d.Status.AtProvider.LoginVerifiedSecret, d.GetCondition(t)) {
-			return false, nil
+			return false
 		}
 	}
-	for i := range logins.Items {
-		l := &logins.Items[i]
+	for i := range logins {
+		l := &logins[i]
 		if !verified(l.Spec.ForProvider.LoginCheck, l.Status.AtProvider.LoginVerifiedSecret, l.GetCondition(t)) {
-			return false, nil
+			return false
 		}
 	}
-	return true, nil
+	return true
 }
 
-// invalidSecrets returns the Secrets that other contracts report as missing or invalid, for each
-// workload that they name. The keys are those of index.WorkloadKey.
+// invalidSecrets returns the Secrets that other contracts report as missing, invalid or unusable, for
+// each workload that they name. The keys are those of index.WorkloadKey.
 func (e *external) invalidSecrets(ctx context.Context, mg *v1alpha1.SecretCheck) (map[string][]string, error) {
 	l := &v1alpha1.SecretCheckList{}
 	if err := e.live.List(ctx, l, client.InNamespace(mg.Namespace)); err != nil {
@@ -134,10 +144,14 @@ func (e *external) invalidSecrets(ctx context.Context, mg *v1alpha1.SecretCheck)
 	for i := range l.Items {
 		o := &l.Items[i]
 		invalid := o.GetCondition(v1alpha1.TypeSecretExists).Status == corev1.ConditionFalse || o.GetCondition(v1alpha1.TypeKeysValid).Status == corev1.ConditionFalse
-		if !invalid || o.Name == mg.Name || o.DeletionTimestamp != nil {
+		if o.Name == mg.Name || o.DeletionTimestamp != nil {
 			continue
 		}
 		for _, w := range o.Spec.ForProvider.WorkloadRefs {
+			s := statusOf(o.Status.AtProvider.WorkloadStatuses, w)
+			if unusable := s != nil && s.Restart != nil && s.Restart.Reason == contract.ReasonRestartWouldBreakLogin; !invalid && !unusable {
+				continue
+			}
 			key := index.WorkloadKey(w.Kind, w.Name)
 			out[key] = append(out[key], o.Spec.ForProvider.SecretRef.Name)
 		}
@@ -167,7 +181,7 @@ func (v *decision) decideRestarts(spec contract.Spec, f *facts, now time.Time) {
 		case w.err != nil:
 			conditions = append(conditions, unreadableWorkload(w.err))
 			continue
-		case w.selector == nil:
+		case w.selector == nil && !f.restart.loginKeys.fixedUsername(&w.template.Spec, spec.Secret):
 			continue // There are no Pods that can be replaced.
 		}
 		r := restart{
@@ -198,7 +212,7 @@ func restartCondition(r contract.Reason) condition {
 	case contract.ReasonWorkloadReadFailed, contract.ReasonRestartNotPermitted:
 		return unknown(r)
 	}
-	return condition{corev1.ConditionFalse, r} // Pods run with old values.
+	return condition{corev1.ConditionFalse, r}
 }
 
 // decide returns ReasonNone if the workload must be restarted now. Everything that it depends on is
@@ -213,6 +227,12 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	}
 	state := r.rollout(now)
 	old, terminating := r.outdated()
+	if r.restart.loginKeys.fixedUsername(&r.template.Spec, r.target.Secret) {
+		if old {
+			return contract.ReasonRestartWouldBreakLogin
+		}
+		return contract.ReasonFixedUsername
+	}
 	if restarted := r.template.Annotations[restartAnnotation+r.contract] == r.version; restarted || !old {
 		switch {
 		case !restarted && !terminating:
