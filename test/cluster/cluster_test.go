@@ -99,6 +99,11 @@ func quickStart(t *testing.T) {
 }
 
 func rotation(t *testing.T) {
+	const (
+		restarted = `deployment/{web,rendered,mounted,recreated} statefulset/worker`
+		selector  = `-l 'app in (web, worker, rendered, mounted, recreated)'`
+		reasons   = `kubectl -n shop get secretcontract consumers -o jsonpath='{.status.workloadStatuses[*].restart.reason}'`
+	)
 	createTenants(t, "Delete", "carts")
 	expectLogin(t, "carts")
 	sh(t, `sed 's/KIND/Deployment/; s/NAME/web/' test/cluster/testdata/application.yaml | kubectl apply -f -
@@ -107,30 +112,41 @@ func rotation(t *testing.T) {
 		kubectl --as=shop-team apply -f test/cluster/testdata/contract.yaml
 		uid=$(kubectl -n shop get secretcontract carts -o jsonpath='{.metadata.uid}')
 		kubectl -n shop annotate deployment/web statefulset/worker terdut.ryuvia.com/approved-contract-uid=$uid
-		kubectl -n shop rollout status deployment/web statefulset/worker --timeout=5m
+		kubectl apply -f test/cluster/testdata/consumers.yaml
+		uid=$(kubectl -n shop get secretcontract consumers -o jsonpath='{.metadata.uid}')
+		kubectl -n shop annotate deployment/{fixed,rendered,mounted,recreated} terdut.ryuvia.com/approved-contract-uid=$uid
+		kubectl -n shop rollout status deployment/fixed `+restarted+` --timeout=5m
 		kubectl -n shop wait secretcontract/carts --for=condition=WorkloadsCurrent --timeout=5m`)
+	eventually(t, `test "$(`+reasons+` | tee /dev/stderr)" = 'FixedUsername NoRestartNeeded NoRestartNeeded NoRestartNeeded'`)
 
 	// The logs of the first Pods are deleted with them, so they are read until these Pods end.
-	const logs = `kubectl -n shop logs --tail=-1 -l 'app in (web, worker)'`
+	const logs = `kubectl -n shop logs -c client --tail=-1 --max-log-requests=10 ` + selector
 	previous := sh(t, secretValue("carts-db", "username"))
 	sh(t, secretValue("carts-db", "uri")+` >"$WORK/previous"
 		(`+logs+` --follow; echo ended) >"$WORK/first.log" 2>&1 &`)
 	eventually(t, `grep -x `+previous+` "$WORK/first.log"`)
+	eventually(t, `kubectl -n shop logs deployment/fixed | grep -x `+previous)
 
 	sh(t, `kubectl --as=shop-team -n shop patch tenant carts --type=merge -p '{"spec":{"rotation":{"trigger":"first","overlap":"60s"}}}'`)
 	eventually(t, `grep -x ended "$WORK/first.log"`)
 	eventually(t, `(`+psqlWithURI("SELECT 1")+` <"$WORK/previous" 2>&1 || true) | grep FATAL`)
 
-	// Both applications log in after the previous login has ended.
+	// The restarted applications log in after the previous login has ended.
 	since, current := sh(t, inDatabasePod+`date -u +%FT%TZ`), sh(t, secretValue("carts-db", "username"))
-	eventually(t, `for w in deployment/web statefulset/worker; do kubectl -n shop logs $w --since-time=`+since+` | grep -x `+current+`; done`)
+	eventually(t, `for w in `+restarted+`; do kubectl -n shop logs $w --since-time=`+since+` | grep -x `+current+`; done`)
 	all := sh(t, `cat "$WORK/first.log"; `+logs)
 	if strings.Contains(all, "login failed") {
 		t.Errorf("logins failed:\n%s", all)
 	}
 	t.Logf("%d logins", strings.Count(all, "shop_carts"))
 	// One restart makes the second revision of each workload.
-	expect(t, `kubectl -n shop get replicasets,controllerrevisions -l 'app in (web, worker)' -o name | grep -c .`, "4")
+	expect(t, `kubectl -n shop get replicasets,controllerrevisions `+selector+` -o name | grep -c .`, "10")
+	eventually(t, `test "$(`+reasons+` | tee /dev/stderr | cut -d' ' -f1)" = RestartWouldBreakLogin`)
+	expect(t, `kubectl -n shop get replicasets -l app=fixed -o name | grep -c .`, "1")
+
+	// A later step compares the Pods of the namespace.
+	sh(t, `kubectl delete -f test/cluster/testdata/consumers.yaml --timeout=5m`)
+	eventually(t, `pods=$(kubectl -n shop get pods -l 'app in (fixed, rendered, mounted, recreated)' -o name); test -z "$pods"`)
 }
 
 func onCall(t *testing.T) {
