@@ -223,10 +223,10 @@ func TestTenantRestart(t *testing.T) {
 		if restartedFor(t, d, u) == "" {
 			return errors.New("the Deployment was not restarted")
 		}
+		if podOf(t, ns) == first {
+			return errors.New("the Pod was not replaced")
+		}
 		return nil
 	})
 	says(t, u, "WorkloadsCurrent", "True NoRestartNeeded")
-	if podOf(t, ns) == first {
-		t.Error("the Pod was not replaced")
-	}
 }

@@ -201,7 +201,8 @@ func (a authResponse) ttl() time.Duration { return time.Duration(a.Auth.TTL) * t
 // authenticate sends a request that returns or uses a secret.
 func (c *Client) authenticate(ctx context.Context, r request, token string) (a authResponse, err error) {
 	r.method, r.confidential = http.MethodPost, true
-	return a, c.sendAs(ctx, r, token, &a)
+	err = c.sendAs(ctx, r, token, &a)
+	return a, err
 }
 
 // replaceToken returns another token after a request was denied, or "" if the request must not be

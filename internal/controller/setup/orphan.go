@@ -56,7 +56,7 @@ func (r *orphaner) orphan(ctx context.Context, mg Object, err error) bool {
 // ReportOrphaned records in the log, in a metric and in an event that an external resource is not
 // deleted.
 func ReportOrphaned(mg Object, kind string, r event.Recorder, l logging.Logger, cause error) {
-	const message = "finalizer removed without deleting the external resource: its provider config or the Secret of that config no longer exists"
+	const message = "finalizer removed without deleting the external resource"
 	l.Info(message, "namespace", mg.GetNamespace(), "name", mg.GetName(), "external-name", meta.GetExternalName(mg), "cause", cause.Error())
 	orphaned.WithLabelValues(kind).Inc()
 	r.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonOrphaned, Message: message + ": " + cause.Error()})
