@@ -85,7 +85,7 @@ type TenantRotation struct {
 	Trigger string `json:"trigger,omitempty"`
 	// Overlap is how long the previous credential works after the Secret has the new one. The next
 	// rotation waits until then. Default: 24h. With 0s, the user name stays the same and the previous
-	// password stops working at once.
+	// password stops working at once. Sessions end together with their credential.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="overlap must not be negative"
 	Overlap *metav1.Duration `json:"overlap,omitempty"`

@@ -61,7 +61,7 @@ var PGDatabase = &Table{
 		{Names: names{"IdentityChanged"}, Meaning: "the database, the role or the whole server is not the one that was recorded",
 			Action: "find out why. If it is correct, for example after a restore from a dump, accept it", Link: "restore.md#restored-servers"},
 		{Names: names{"InUse"},
-			Meaning: "other sessions are connected and `terminateConnections` is not set, the template database is busy, or a session locks the extension",
+			Meaning: "other sessions are connected and `terminateConnections` is not set, the template database is busy, or a session locks the extension or a role",
 			Action:  "end the sessions, or set `terminateConnections`"},
 		{Names: names{"ExternalNameChanged"}, Class: Terminal, Meaning: "the annotation `crossplane.io/external-name` was changed after the database was created",
 			Action: "restore the value in the message"},
@@ -82,7 +82,7 @@ var PGLogin = &Table{
 		{Names: names{"CredentialNotReady"},
 			Meaning: "the password of the login or of the database's owner is missing or being rotated. The provider changes privileges with the owner's login",
 			Action:  "wait during a rotation. Otherwise fix the object in the message"},
-		{Names: names{"InUse"}, Meaning: "the object and its PGDatabase are being deleted. The login does not work any more",
-			Action: "nothing. The role is dropped after the database"},
+		{Names: names{"InUse"}, Meaning: "a session locks the role, or the object and its PGDatabase are being deleted",
+			Action: "end that session or prepared transaction. A deleted role is dropped after its database"},
 	},
 }

@@ -81,9 +81,10 @@ func asSpecifiedOn(server *postgres.Server, u *unstructured.Unstructured) error 
 	var roleLimit, databaseLimit int64
 	var plain, owned, public bool
 	err = c.QueryRow(ctx, `SELECT r.rolconnlimit, d.datconnlimit, r.rolcanlogin AND r.rolinherit AND NOT (r.rolcreatedb OR r.rolcreaterole OR r.rolsuper)
-			AND coalesce(r.rolvaliduntil = 'infinity', true), d.datdba = r.oid,
+			AND coalesce(r.rolvaliduntil = 'infinity' OR r.rolname = $3, true), d.datdba = r.oid,
 			EXISTS (SELECT FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a WHERE a.grantee = 0)
-		FROM pg_roles r, pg_database d WHERE r.rolname = $1 AND d.datname = $2`, status(u, "owner"), status(u, "database")).
+		FROM pg_roles r, pg_database d WHERE r.rolname = $1 AND d.datname = $2`,
+		status(u, "owner"), status(u, "database"), status(u, "credential", "previous", "name")).
 		Scan(&roleLimit, &databaseLimit, &plain, &owned, &public)
 	switch {
 	case err != nil:

@@ -151,8 +151,8 @@ func TestRotation(t *testing.T) {
 	if now.KVVersion != 2 || now.KVVersions != 2 || before.KVVersion != 1 {
 		t.Errorf("the trigger changed the version from %d to %d", before.KVVersion, now.KVVersion)
 	}
-	if now.RoleOID != before.RoleOID || now.DatabaseOID != before.DatabaseOID || now.DatabaseRow != before.DatabaseRow || now.RoleRow != before.RoleRow {
-		t.Errorf("want neither the database nor the owner role to change: %v, then %v", before, now)
+	if now.RoleOID != before.RoleOID || now.DatabaseOID != before.DatabaseOID || now.DatabaseRow != before.DatabaseRow {
+		t.Errorf("want the same database and owner role: %v, then %v", before, now)
 	}
 	if v := delivered(t, ns); v != "2" {
 		t.Errorf("the ExternalSecret uses version %q", v)

@@ -29,8 +29,8 @@ const (
 	ReasonFailed xpv2.ConditionReason = "Failed"
 	// PGDatabase: the database, the role or the whole server is not the one that was recorded.
 	ReasonIdentityChanged xpv2.ConditionReason = "IdentityChanged"
-	// PGDatabase: other sessions are connected and `terminateConnections` is not set, the template database is busy, or a session locks the extension.
-	// PGLogin: the object and its PGDatabase are being deleted. The login does not work any more.
+	// PGDatabase: other sessions are connected and `terminateConnections` is not set, the template database is busy, or a session locks the extension or a role.
+	// PGLogin: a session locks the role, or the object and its PGDatabase are being deleted.
 	ReasonInUse xpv2.ConditionReason = "InUse"
 	// PostgreSQL provider configs: the server does not answer, its certificate is not trusted, or it has no TLS or SCRAM-SHA-256.
 	ReasonInstanceUnreachable xpv2.ConditionReason = "InstanceUnreachable"

@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,9 +41,10 @@ type LoginSpec struct {
 // EnsureLogin reserves the role, which is an additional login of the reserved database, and creates
 // or updates it. It then changes the privileges that differ from the spec.
 //
+// Sessions keep acting as the owner role, so a login that loses AccessOwner must be revoked first.
+//
 // Grants run in a session that logged in with the credential of the owner, like extensions do.
 func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpec, owner Credential) error {
-	demoted := false
 	err := i.transact(ctx, r, func(s *session, f *Facts) (err error) {
 		if err := f.Check(KindRole, r); err != nil {
 			return err
@@ -60,25 +62,32 @@ func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpe
 			return s.actAs(ctx, r, spec.Owner)
 		}
 		m, err := s.membership(ctx, r.Role, spec.Owner)
-		if demoted = m.exists || m.acts; err != nil || !m.exists {
+		if err != nil {
 			return err
 		}
-		return s.exec(ctx, OpGrantMembership, spec.Owner, "REVOKE "+ident(spec.Owner)+" FROM "+ident(r.Role))
+		if m.exists && f.Role.HasAccess() {
+			return errorf(ErrInUse, "role %q still has the access of the owner", r.Role)
+		}
+		return s.apply(ctx, r.Role,
+			step{m.exists, OpChangeAccess, "REVOKE " + ident(spec.Owner) + " FROM " + ident(r.Role)},
+			step{m.exists || m.acts, OpAlterRole, "ALTER ROLE " + ident(r.Role) + " RESET ALL"})
 	}, lockKey(KindRole, r.Role))
-	if err == nil && demoted {
-		// Its sessions still act as the owner role. The setting is removed after them, so that the
-		// next reconcile repeats this after an interruption.
-		err = i.transact(ctx, r, func(s *session, f *Facts) error {
-			if err := s.endSessions(ctx, f); err != nil {
-				return err
-			}
-			return s.exec(ctx, OpAlterRole, r.Role, "ALTER ROLE "+ident(r.Role)+" RESET ALL")
-		})
-	}
 	if err != nil {
 		return err
 	}
 	return i.changeAccess(ctx, r, spec, owner)
+}
+
+// RevokePrivileges removes the privileges of a login in its database, so that it can be dropped.
+func (i *Instance) RevokePrivileges(ctx context.Context, r Reservation, owner Credential) error {
+	f, err := i.Observe(ctx, r.Names)
+	if err != nil || f.Role == nil || f.Database == nil {
+		return err
+	}
+	if err := cmp.Or(i.permit(ctx, r), f.checkOwned(r, KindRole)); err != nil {
+		return err
+	}
+	return i.changeAccess(ctx, r, LoginSpec{Owner: f.Database.Owner}, owner)
 }
 
 // membershipSQL reports whether a role is a member of the owner role with all options, whether it is

@@ -94,7 +94,7 @@ func TestAccess(t *testing.T) {
 		}
 
 		for a, c := range logins {
-			must(t, "Revoke", i.Revoke(ctx, c, Revocation{EndSessions: true, Owner: owner}))
+			must(t, "RevokePrivileges", i.RevokePrivileges(ctx, c, owner))
 			kept, err := i.DropRole(ctx, c)
 			must(t, "DropRole", err)
 			if n := pg.count(t, registryOf(cfg), c.Role); n != 0 || kept != nil {
@@ -133,6 +133,9 @@ func TestAccessChanges(t *testing.T) {
 			}
 		}
 		for _, a := range []Access{AccessOwner, AccessReadOnly, AccessReadWrite, AccessReadOnly, AccessOwner, AccessReadWrite} {
+			if l.Access == AccessOwner && a != AccessOwner {
+				must(t, "Revoke", i.Revoke(ctx, c))
+			}
 			l.Access = a
 			must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
 			expect("after a change to "+string(a), true)
@@ -161,44 +164,6 @@ func TestAccessChanges(t *testing.T) {
 		must(t, "EnsureLogin while a login holds the lock", i.EnsureLogin(ctx, c, l, owner))
 		must(t, "remove", remove(ctx, i, db))
 		_, err = i.DropRole(ctx, c)
-		must(t, "DropRole", err)
-	})
-}
-
-// TestDemotionInterrupted verifies that the sessions of a login that cannot act as the owner any
-// more end after an interruption, too.
-func TestDemotionInterrupted(t *testing.T) {
-	on(t, ends, func(t *testing.T, pg *testServer) {
-		ctx := testContext(t)
-		fails := false
-		i := open(t, pg.managers[admins], func(c *Config) {
-			c.Hook = func(_ context.Context, o Op) error {
-				if fails && o == OpEndSessions {
-					return errors.New("interrupted")
-				}
-				return nil
-			}
-		})
-		db := reservation("demotion")
-		owner := Credential{Username: db.Role, Password: testPassword}
-		must(t, "ensure", ensure(ctx, i, db, testPassword))
-		c, l := loginOf(db, "demoted login", AccessOwner)
-		must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
-		session := pg.session(t, c.Role, testPassword, c.Database)
-		l.Password, l.Access, fails = "", AccessReadOnly, true
-		if err := i.EnsureLogin(ctx, c, l, owner); err == nil {
-			t.Fatal("want an error")
-		}
-		fails = false
-		if same, err := i.CheckAccess(ctx, c, l, testPassword); err != nil || same {
-			t.Errorf("want a difference after the interruption, got error %v", err)
-		}
-		must(t, "EnsureLogin", i.EnsureLogin(ctx, c, l, owner))
-		if _, err := session.Exec(ctx, "CREATE TABLE t ()"); err == nil {
-			t.Error("a session still acts as the owner")
-		}
-		must(t, "remove", remove(ctx, i, db))
-		_, err := i.DropRole(ctx, c)
 		must(t, "DropRole", err)
 	})
 }
@@ -246,8 +211,9 @@ func TestLoginConflict(t *testing.T) {
 		for _, role := range []string{other.Role, "byhand", "terdut_admin"} {
 			c, l := loginOf(db, role, AccessOwner)
 			for what, f := range map[string]func(context.Context) error{
-				"EnsureLogin": func(ctx context.Context) error { return i.EnsureLogin(ctx, c, l, owner) },
-				"Revoke":      func(ctx context.Context) error { return i.Revoke(ctx, c, Revocation{EndSessions: true, Owner: owner}) },
+				"EnsureLogin":      func(ctx context.Context) error { return i.EnsureLogin(ctx, c, l, owner) },
+				"Revoke":           func(ctx context.Context) error { return i.Revoke(ctx, c) },
+				"RevokePrivileges": func(ctx context.Context) error { return i.RevokePrivileges(ctx, c, owner) },
 			} {
 				if err := f(ctx); !errors.Is(err, ErrConflict) {
 					t.Errorf("%s with role %q: want a conflict, got %v", what, role, err)

@@ -96,7 +96,14 @@ type RoleFacts struct {
 	// SessionsActAsOwner is true for the owner role, and for a second login whose sessions act as
 	// the owner role with the same settings.
 	SessionsActAsOwner bool
+	// MemberOfOwner is true if the owner role of the database was granted to the role.
+	MemberOfOwner bool
+	// SessionsRemain is true if the role has sessions, but no LOGIN.
+	SessionsRemain bool
 }
+
+// HasAccess reports whether the role exists, and has LOGIN or a session.
+func (f *RoleFacts) HasAccess() bool { return f != nil && (f.Login || f.SessionsRemain) }
 
 // DatabaseFacts describe a database.
 type DatabaseFacts struct {
@@ -180,7 +187,9 @@ const factsSQL = `SELECT now(), wanted.role,
 		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid)
 			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2), false),
 	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
-		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false)
+		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false),
+	EXISTS (SELECT FROM pg_auth_members WHERE roleid = d.datdba AND member = r.oid),
+	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END
 	FROM unnest($1::text[]) WITH ORDINALITY wanted (role, n) LEFT JOIN pg_roles r ON r.rolname = wanted.role::name
 	LEFT JOIN pg_roles o ON o.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2
 	CROSS JOIN LATERAL (SELECT count(*) FILTER (WHERE usesysid = r.oid) AS role, count(*) FILTER (WHERE datid = d.oid AND usesysid IS NOT NULL) AS database
@@ -188,7 +197,7 @@ const factsSQL = `SELECT now(), wanted.role,
 	ORDER BY wanted.n`
 
 const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder,
-	deletion_policy, credential_version, credential_time, created_at,
+	deletion_policy, credential_version, credential_time, superseded_time, created_at,
 	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
 		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
 			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
@@ -207,7 +216,7 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 		r, d, isManager := RoleFacts{}, DatabaseFacts{}, false
 		err := row.Scan(&f.Time, &f.names.Role, &r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
 			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections,
-			&d.Template, &d.PublicPrivileges, &f.ManagerIsMember, &isManager, &r.SessionsActAsOwner, &f.FewConnections)
+			&d.Template, &d.PublicPrivileges, &f.ManagerIsMember, &isManager, &r.SessionsActAsOwner, &f.FewConnections, &r.MemberOfOwner, &r.SessionsRemain)
 		ofDatabase := d.OID != 0 && d.OwnerOID == r.OID || f.names.Role == n.Second && r.SessionsActAsOwner
 		f.protectedRole = isManager || len(r.Privileges) > 0 || !ofDatabase
 		f.RoleRow, f.DatabaseRow = rows[KindRole][f.names.Role], rows[KindDatabase][n.Database]
@@ -242,7 +251,7 @@ func (s *session) registryRows(ctx context.Context, n Names, lock bool) (map[Kin
 	_, err := collect(ctx, s, n.Database, sql, []any{n.roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
 		r := &RegistryRow{}
 		err := row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
-			&r.Owner.Name, &r.Owner.Holder, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.CreatedAt, &r.Abandoned)
+			&r.Owner.Name, &r.Owner.Holder, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.SupersededTime, &r.CreatedAt, &r.Abandoned)
 		if byName := rows[r.Kind]; byName != nil {
 			byName[r.Name] = r
 		}

@@ -31,6 +31,7 @@ const schemaSQL = `CREATE SCHEMA ` + registrySchema + `
 		deletion_policy text NOT NULL,
 		credential_version text NOT NULL DEFAULT '',
 		credential_time timestamptz NOT NULL,
+		superseded_time timestamptz NOT NULL,
 		created_at timestamptz NOT NULL DEFAULT now(),
 		updated_at timestamptz NOT NULL DEFAULT now(),
 		PRIMARY KEY (kind, name))
@@ -64,6 +65,8 @@ type RegistryRow struct {
 	CredentialVersion string
 	// CredentialTime is when CredentialVersion was last set to a new version.
 	CredentialTime time.Time
+	// SupersededTime is when the overlap of the role's credential began, or zero.
+	SupersededTime time.Time
 	CreatedAt      time.Time
 	// Abandoned is true if the owner retained all its objects, and none of them exists any more.
 	Abandoned bool
@@ -225,7 +228,7 @@ func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow,
 
 // reset makes the row describe another object, for which no password has been verified yet.
 func (r *RegistryRow) reset(state State, oid uint32, serverIdentity string) {
-	r.State, r.OID, r.ServerIdentity, r.CredentialVersion = state, oid, serverIdentity, ""
+	r.State, r.OID, r.ServerIdentity, r.CredentialVersion, r.SupersededTime = state, oid, serverIdentity, "", time.Time{}
 }
 
 // CheckQuota returns an ErrQuotaExceeded if the namespace cannot have another database.
@@ -259,7 +262,7 @@ func (i *Instance) RecordCredential(ctx context.Context, r Reservation, version 
 		if !f.RoleRow.ownedBy(r.Owner) || f.RoleRow.CredentialVersion == version {
 			return nil
 		}
-		f.RoleRow.CredentialVersion, f.RoleRow.CredentialTime = version, f.Time
+		f.RoleRow.CredentialVersion, f.RoleRow.CredentialTime, f.RoleRow.SupersededTime = version, f.Time, time.Time{}
 		return s.putRow(ctx, OpRegister, nil, *f.RoleRow)
 	})
 }
@@ -271,13 +274,13 @@ func (s *session) putRow(ctx context.Context, op Op, previous *RegistryRow, r Re
 	}
 	const (
 		columns = "state, oid, server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, deletion_policy, " +
-			"credential_version, credential_time, updated_at"
-		values = "$3, nullif($4::oid, 0), $5, $6, $7, $8, $9, $10, $11, $12, $13, now()"
+			"credential_version, credential_time, superseded_time, updated_at"
+		values = "$3, nullif($4::oid, 0), $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, now()"
 	)
 	return s.exec(ctx, op, r.Name, `INSERT INTO `+registryTable+` (kind, name, `+columns+`) VALUES ($1, $2, `+values+`)
 		ON CONFLICT (kind, name) DO UPDATE SET (`+columns+`) = (`+values+`)`,
 		r.Kind, r.Name, r.State, r.OID, r.ServerIdentity, r.Owner.ControlPlane, r.Owner.UID, r.Owner.Namespace, r.Owner.Name, r.Owner.Holder,
-		r.DeletionPolicy, r.CredentialVersion, r.CredentialTime)
+		r.DeletionPolicy, r.CredentialVersion, r.CredentialTime, r.SupersededTime)
 }
 
 func (s *session) deleteRow(ctx context.Context, r *RegistryRow) error {

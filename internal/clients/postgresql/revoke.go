@@ -1,74 +1,195 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 )
 
-// A Revocation says how a role loses its login.
-type Revocation struct {
-	// At is when the server starts to reject the password. By default, the role loses LOGIN now.
-	At time.Time
-	// EndSessions also ends the sessions of the role, which otherwise stay open.
-	EndSessions bool
-	// Owner is the credential of the database's owner role. With it, the role also loses its
-	// privileges in the database, so that it can be dropped.
-	Owner Credential
-}
+const (
+	// revokeTimeout limits each step of a revocation. The next reconcile tries again.
+	revokeTimeout = 8 * time.Second
+	// revokeLockTimeout is how long one attempt waits for a lock, before it ends sessions again.
+	revokeLockTimeout = 100 * time.Millisecond
+	// startupTimeout is the time for an authenticated session to appear in pg_stat_activity.
+	startupTimeout = 3 * time.Second
+	revokeInterval = 10 * time.Millisecond
+)
 
-// Revoke ends the access of a role, if it exists: first its login, then its sessions, and then its
-// privileges. Each step is committed before the next one.
-func (i *Instance) Revoke(ctx context.Context, r Reservation, how Revocation) error {
-	var f *Facts
-	err := i.write(ctx, r, func(s *session) (err error) {
-		if f, err = s.facts(ctx, r.Names, false); err != nil || f.Role == nil {
+// Revoke ends the access of a role, if it exists. It ends the sessions, which can lock the role,
+// removes LOGIN, and ends the sessions that have started meanwhile. It succeeds only after it has
+// read that the role has neither LOGIN nor a session.
+func (i *Instance) Revoke(ctx context.Context, r Reservation) error {
+	var role *RoleFacts
+	err := i.write(ctx, r, func(s *session) error {
+		f, err := s.facts(ctx, r.Names, false)
+		if err != nil || f.Role == nil {
 			return err
 		}
-		return f.checkOwned(r, KindRole)
+		role = f.Role
+		return f.Check(KindRole, r)
 	})
-	if err != nil || f.Role == nil {
+	if err != nil || role == nil {
 		return err
 	}
-	if f.Role.Login {
-		err = i.disableLogin(ctx, r, how.At)
+	if role.Login {
+		err = i.alterRole(ctx, r, func(s *session, f *Facts) error {
+			if err := s.endSessions(ctx, f, ownSessionsSQL+" UNION "+lockingSessionsSQL); err != nil {
+				return err
+			}
+			return s.exec(ctx, OpAlterRole, r.Role, "ALTER ROLE "+ident(r.Role)+" NOLOGIN")
+		})
 	}
-	if err == nil && how.EndSessions {
-		err = i.inRegistry(ctx, func(s *session) error { return s.endSessions(ctx, f) })
+	if err == nil {
+		err = i.drain(ctx, r)
 	}
-	if err != nil || f.Database == nil || how.Owner.Password == "" {
-		return err
+	if err != nil {
+		return fmt.Errorf("role %q may still have access: %w", r.Role, err)
 	}
-	return i.changeAccess(ctx, r, LoginSpec{Owner: f.Database.Owner}, how.Owner)
+	return nil
 }
 
-func (i *Instance) disableLogin(ctx context.Context, r Reservation, at time.Time) error {
-	attribute := "NOLOGIN"
-	if !at.IsZero() {
-		attribute = "VALID UNTIL " + literal(at.UTC().Format(time.RFC3339))
-	}
-	return i.transact(ctx, r, func(s *session, f *Facts) error {
+// Expire makes the server reject the password of a role from the deadline on, and stores when the
+// overlap began. It only ends sessions that lock the role.
+func (i *Instance) Expire(ctx context.Context, r Reservation, superseded, deadline time.Time) error {
+	return i.alterRole(ctx, r, func(s *session, f *Facts) error {
 		if err := f.checkOwned(r, KindRole); err != nil {
 			return err
 		}
-		return s.exec(ctx, OpAlterRole, r.Role, "ALTER ROLE "+ident(r.Role)+" "+attribute)
+		f.RoleRow.SupersededTime = superseded
+		if err := s.putRow(ctx, OpRegister, nil, *f.RoleRow); err != nil {
+			return err
+		}
+		if err := s.endSessions(ctx, f, lockingSessionsSQL); err != nil {
+			return err
+		}
+		return s.exec(ctx, OpAlterRole, r.Role, "ALTER ROLE "+ident(r.Role)+" VALID UNTIL "+literal(deadline.UTC().Format(time.RFC3339)))
 	})
 }
 
-// endSessions ends the sessions of the role.
-func (s *session) endSessions(ctx context.Context, f *Facts) error {
-	if err := s.joinRole(ctx, f); err != nil {
+// alterRole runs change in a transaction if the role exists. Each role can lock itself with a change
+// of its password, so it makes many short attempts. Others can use the connection between them.
+func (i *Instance) alterRole(ctx context.Context, r Reservation, change func(*session, *Facts) error) error {
+	return repeat(ctx, func() error {
+		return i.transact(ctx, r, func(s *session, f *Facts) error {
+			if f.Role == nil {
+				return nil
+			}
+			if err := f.Check(KindRole, r); err != nil {
+				return err
+			}
+			if err := s.call(ctx, OpLock, r.Role, "SET LOCAL lock_timeout = "+literal(milliseconds(revokeLockTimeout))); err != nil {
+				return err
+			}
+			return change(s, f)
+		})
+	})
+}
+
+// repeat calls attempt until no other session is in its way, or revokeTimeout is over.
+func repeat(ctx context.Context, attempt func() error) error {
+	for start := time.Now(); ; time.Sleep(revokeInterval) {
+		if err := attempt(); !errors.Is(err, ErrInUse) && !isRetryable(err) || ctx.Err() != nil || time.Since(start) > revokeTimeout {
+			return err
+		}
+	}
+}
+
+const (
+	ownSessionsSQL = "SELECT pid FROM pg_stat_activity WHERE usesysid = $1::oid"
+	// lockingSessionsSQL selects the sessions of a role and its members with an uncommitted change
+	// of a role, except those of administrators.
+	lockingSessionsSQL = `SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid) JOIN pg_roles r ON r.oid = usesysid
+		WHERE relation IN ('pg_authid'::regclass, 'pg_db_role_setting'::regclass) AND mode = 'RowExclusiveLock'
+		AND pg_has_role(r.oid, $1::oid, 'MEMBER') AND NOT r.rolsuper AND NOT r.rolcreaterole`
+	// startingSessionsSQL selects the sessions of a database that have passed the check of LOGIN, but
+	// do not show their role yet. A client can prolong this with post_auth_delay. $2 limits the
+	// result, unless it is null.
+	startingSessionsSQL = `SELECT pid FROM pg_locks l JOIN pg_database d ON l.classid = d.tableoid AND l.objid = d.oid
+		WHERE datname = $1 AND mode = 'RowExclusiveLock' AND coalesce(pid = ANY($2::int[]), true)
+		AND pid IS NOT NULL AND NOT EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = l.pid AND usesysid IS NOT NULL)`
+)
+
+// drain ends the sessions of a role without LOGIN until there are none. That includes those that
+// were starting when it lost LOGIN.
+func (i *Instance) drain(ctx context.Context, r Reservation) error {
+	var starting []int32
+	start := time.Now()
+	attempt := func(s *session) error {
+		pids, err := collect(ctx, s, r.Role, startingSessionsSQL, []any{r.Database, starting}, pgx.RowTo[int32])
+		if err != nil {
+			return err
+		}
+		if starting != nil && len(pids) > 0 && time.Since(start) > startupTimeout {
+			if err := s.exec(ctx, OpEndSessions, r.Role, "SELECT pg_terminate_backend(unnest($1::int[]))", pids); err != nil {
+				return err
+			}
+		}
+		starting = pids
+		f, err := s.facts(ctx, r.Names, false)
+		if err != nil || f.Role == nil || !f.Role.HasAccess() && len(starting) == 0 {
+			return err
+		}
+		if err := s.endSessions(ctx, f, ownSessionsSQL); err != nil {
+			return err
+		}
+		return errorf(ErrInUse, "its sessions have not ended yet")
+	}
+	return repeat(ctx, func() error { return i.inRegistry(ctx, attempt) })
+}
+
+// endSessions signals the sessions that a query selects for the OID of the role. It does not wait for them.
+func (s *session) endSessions(ctx context.Context, f *Facts, query string) error {
+	// A transaction keeps its first view of pg_stat_activity.
+	refresh := func() error { return s.call(ctx, OpRead, f.names.Role, "SELECT pg_stat_clear_snapshot()") }
+	if err := refresh(); err != nil {
 		return err
 	}
 	var open bool
-	err := s.scan(ctx, f.names.Role, "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE usename = $1)", []any{f.names.Role}, &open)
-	if err == nil && open {
-		err = s.exec(ctx, OpEndSessions, f.names.Role, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = $1", f.names.Role)
+	if err := s.scan(ctx, f.names.Role, "SELECT EXISTS ("+query+")", []any{f.Role.OID}, &open); err != nil || !open {
+		return err
 	}
-	return err
+	if err := cmp.Or(s.joinRole(ctx, f), refresh()); err != nil {
+		return err
+	}
+	return s.exec(ctx, OpEndSessions, f.names.Role, "SELECT pg_terminate_backend(pid) FROM ("+query+") s", f.Role.OID)
+}
+
+// predecessorsSQL selects the roles that the registered owner of a database has for it, and retained
+// logins without a composite from the same namespace.
+const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` db JOIN pg_database d ON d.datname = db.name
+	JOIN ` + registryTable + ` o ON o.kind = 'role' AND o.control_plane = db.control_plane AND o.owner_namespace = db.owner_namespace
+	JOIN pg_roles r ON r.rolname = o.name AND r.oid = o.oid
+	WHERE db.kind = 'database' AND db.name = $1 AND (o.owner_uid = db.owner_uid OR o.state = 'retained' AND o.owner_uid = o.holder)
+		AND (pg_has_role(r.oid, d.datdba, 'MEMBER') OR r.oid IN (SELECT grantee FROM aclexplode(d.datacl)))
+		AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_uid = o.owner_uid AND x.holder = o.holder)
+	ORDER BY o.name`
+
+// RevokePredecessor revokes the additional logins of a database that is about to be adopted under
+// another name, and returns them. If it goes to another namespace, that includes the owner's roles.
+func (i *Instance) RevokePredecessor(ctx context.Context, r Reservation, f *Facts) (revoked []string, err error) {
+	if err := f.Preflight(r); err != nil || f.DatabaseRow == nil || f.DatabaseRow.Owner.Key() == r.Owner.Key() {
+		return nil, err
+	}
+	roles, err := queryRegistry(ctx, i, pgx.RowToStructByPos[struct{ Name, OwnerUID string }], predecessorsSQL, r.Database)
+	for _, role := range roles {
+		previous := Reservation{Names: Names{Database: r.Database, Role: role.Name}, Owner: f.DatabaseRow.Owner}
+		if previous.Owner.Namespace == r.Owner.Namespace && slices.Contains(r.roles(), role.Name) {
+			continue
+		}
+		previous.Owner.UID = role.OwnerUID
+		// A role that was replaced is not the provider's to change.
+		if failure := i.Revoke(ctx, previous); !errors.Is(failure, ErrIdentityChanged) {
+			revoked, err = append(revoked, role.Name), errors.Join(err, failure)
+		}
+	}
+	return revoked, err
 }
 
 // dependentsSQL returns the databases in which a role owns objects or has privileges, and the
@@ -94,11 +215,15 @@ func (k *KeptRole) String() string {
 		k.PreviousName, k.Name, strings.Join(k.Databases, ", "))
 }
 
-// DropRole drops the role, if it exists, and its registry row.
+// DropRole revokes and drops the role, if it exists, and deletes its registry row.
 //
-// A role that cannot be dropped loses LOGIN, and is retained and returned. It is also renamed: the
+// A role that cannot be dropped is retained and returned. It is also renamed: the
 // owner of any table can grant privileges to all roles, and must not block a name this way.
 func (i *Instance) DropRole(ctx context.Context, r Reservation) (kept *KeptRole, err error) {
+	// Sessions would outlive their role. After a conflict, there can still be a row to delete.
+	if err := i.Revoke(ctx, Reservation{Names: r.Names, Owner: r.Owner}); err != nil && !errors.Is(err, ErrConflict) {
+		return nil, err
+	}
 	err = i.transact(ctx, r, func(s *session, f *Facts) error {
 		kept = nil
 		err := s.dropOwned(ctx, f, KindRole, r, func() error {
@@ -110,9 +235,7 @@ func (i *Instance) DropRole(ctx context.Context, r Reservation) (kept *KeptRole,
 				return s.exec(ctx, OpDropRole, r.Role, "DROP ROLE "+ident(r.Role))
 			}
 			kept = &KeptRole{PreviousName: r.Role, Name: keptName(r.Role, f.Role.OID), Databases: databases}
-			return s.apply(ctx, r.Role,
-				step{f.Role.Login, OpAlterRole, "ALTER ROLE " + ident(r.Role) + " NOLOGIN"},
-				step{kept.Name != r.Role, OpAlterRole, "ALTER ROLE " + ident(r.Role) + " RENAME TO " + ident(kept.Name)})
+			return s.apply(ctx, r.Role, step{kept.Name != r.Role, OpAlterRole, "ALTER ROLE " + ident(r.Role) + " RENAME TO " + ident(kept.Name)})
 		})
 		if err != nil || kept == nil {
 			return err

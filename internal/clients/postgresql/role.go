@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -51,6 +52,11 @@ func (s *session) ensureRole(ctx context.Context, f *Facts, spec RoleSpec) (err 
 	}
 	if f.Role != nil {
 		_, attributes := f.Role.changes(spec)
+		if len(attributes) > 0 || verifier != "" {
+			if err := s.endSessions(ctx, f, lockingSessionsSQL); err != nil {
+				return err
+			}
+		}
 		return s.apply(ctx, name,
 			step{len(attributes) > 0, OpAlterRole, "ALTER ROLE " + ident(name) + " " + strings.Join(attributes, " ")},
 			step{verifier != "", OpSetPassword, "ALTER ROLE " + ident(name) + " PASSWORD " + literal(verifier)})
@@ -97,6 +103,9 @@ func (s *session) grantMembership(ctx context.Context, role, member string) erro
 // several names as one name.
 var nameLists = []string{"search_path", "temp_tablespaces"}
 
+// identifiers matches a list of names as ALTER ROLE stores it, which is also valid SQL.
+var identifiers = regexp.MustCompile(`^([a-z_][a-z0-9_]*|("[^"]+")+)(, ([a-z_][a-z0-9_]*|("[^"]+")+))*$`)
+
 // actAs makes a login a member of the owner role. Its sessions act as the owner role, so all
 // new objects belong to that role, and have the same settings.
 func (s *session) actAs(ctx context.Context, r Reservation, owner string) error {
@@ -134,14 +143,17 @@ func (s *session) actAs(ctx context.Context, r Reservation, owner string) error 
 			sql = here
 		}
 		sql += " SET " + ident(x.Name)
-		if slices.Contains(nameLists, x.Name) {
+		switch {
+		case x.Name == "temp_tablespaces" && identifiers.MatchString(x.Value):
+			sql += " TO " + x.Value // set_config rejects a tablespace that does not exist.
+		case slices.Contains(nameLists, x.Name):
 			if err := s.call(ctx, OpRead, x.Name, "SELECT set_config($1, $2, true)", x.Name, x.Value); err != nil {
 				return err
 			}
 			// The tenant chose this search path. Later statements of this session must not use it:
 			// they would call functions of the tenant with the privileges of the management role.
 			sql += " FROM CURRENT; SET LOCAL " + ident(x.Name) + " TO DEFAULT"
-		} else {
+		default:
 			sql += " TO " + literal(x.Value)
 		}
 		if err := s.exec(ctx, OpAlterRole, r.Role, sql); err != nil {

@@ -102,7 +102,7 @@ func TestSecondLogin(t *testing.T) {
 			t.Errorf("drift remains: %v", drift)
 		}
 
-		must(t, "Revoke", i.Revoke(ctx, c, Revocation{}))
+		must(t, "Revoke", i.Revoke(ctx, c))
 		if err := i.checkLogin(ctx, c.Role, "first", c.Database); !errors.Is(err, ErrLoginRejected) {
 			t.Errorf("login of the owner role without LOGIN: %v", err)
 		}

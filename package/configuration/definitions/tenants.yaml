@@ -284,7 +284,7 @@ spec:
                     description: |-
                       Overlap is how long the previous credential works after the Secret has the new one. The next
                       rotation waits until then. Default: 24h. With 0s, the user name stays the same and the previous
-                      password stops working at once.
+                      password stops working at once. Sessions end together with their credential.
                     type: string
                     x-kubernetes-validations:
                     - message: overlap must not be negative

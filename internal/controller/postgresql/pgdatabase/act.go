@@ -19,9 +19,15 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGDatabase) (managed
 }
 
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalUpdate, error) {
-	err := e.act(ctx, mg, e.facts)
-	if err == nil {
-		err = role.ObserveAgain(ctx, mg, e.Observe)
+	update := func() error {
+		if err := e.act(ctx, mg, e.facts); err != nil {
+			return err
+		}
+		return role.ObserveAgain(ctx, mg, e.Observe)
+	}
+	err := update()
+	if err == nil && previousToEnd(mg, e.facts) != nil { // The new credential was already delivered.
+		err = update()
 	}
 	return managed.ExternalUpdate{ConnectionDetails: e.connectionDetails(mg)}, err
 }
@@ -30,6 +36,9 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed
 // what differs, and can be repeated after an interruption.
 func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
 	e.Forget(mg)
+	if err := e.revoke(ctx, mg, f); err != nil {
+		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
+	}
 	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
 		return e.failStep(mg, v1alpha1.TypePreflightPassed, err)
 	}
@@ -47,9 +56,6 @@ func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (
 		}
 	}
 	results, err := e.logIn(ctx, mg, f)
-	if err == nil {
-		err = e.revokeExpired(ctx, mg, f) // A failed extension must not delay this.
-	}
 	if err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
@@ -121,19 +127,6 @@ func (e *external) logIn(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	}
 	setup.Mark(mg, role.Passed(v1alpha1.TypeRoleReady))
 	return results, nil
-}
-
-// revokeExpired ends the previous login if its overlap is over.
-func (e *external) revokeExpired(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
-	name := f.ExpiredLogin(mg)
-	if name == "" {
-		return nil
-	}
-	if _, err := f.Credential.ReadCurrent(ctx); err != nil {
-		return err
-	}
-	r, _ := f.Role(name)
-	return e.instance.Revoke(ctx, r, postgresql.Revocation{})
 }
 
 // reportExtensions returns the errors of extensions. An extension that the server does not have is

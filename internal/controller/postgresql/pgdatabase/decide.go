@@ -174,6 +174,9 @@ func drift(mg *v1alpha1.PGDatabase, f *facts) (d []string) {
 			d = append(d, "second login: "+name)
 		}
 	}
+	if previousToEnd(mg, f) != nil {
+		d = append(d, "previous login")
+	}
 	_, login := f.Role(f.Credential.Login)
 	if f.Credential.Issued() && (login.Role == nil || login.RoleRow == nil || login.RoleRow.CredentialVersion != f.Credential.Version.ID) {
 		d = append(d, "credential")

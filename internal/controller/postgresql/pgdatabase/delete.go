@@ -22,23 +22,8 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) 
 		}
 		return e.Held(ctx, mg)
 	}
-	exists, err := e.MustDrop(ctx, mg, held, func(ctx context.Context, r postgresql.Reservation) error {
-		return errors.Join(e.expirePrevious(ctx, mg, r), e.instance.Retain(ctx, r))
-	})
+	exists, err := e.MustDrop(ctx, mg, held, e.instance.Retain)
 	return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, e.fail(mg, err)
-}
-
-// expirePrevious lets the server end the previous login when its overlap is over, because no object
-// does that after the deletion.
-func (e *external) expirePrevious(ctx context.Context, mg *v1alpha1.PGDatabase, r postgresql.Reservation) error {
-	p := mg.Status.AtProvider.PreviousLogin
-	if r.Second == "" || p == nil || p.ValidUntil == nil {
-		return nil
-	}
-	if p.Name == r.Second {
-		r = r.SecondLogin()
-	}
-	return e.instance.Revoke(ctx, r, postgresql.Revocation{At: p.ValidUntil.Time})
 }
 
 // Delete drops the database and then its roles. The client checks the owner again before each drop.

@@ -144,7 +144,15 @@ func (s *fakeServer) RecordCredential(_ context.Context, _ postgresql.Reservatio
 	return nil
 }
 
-func (s *fakeServer) Revoke(_ context.Context, r postgresql.Reservation, _ postgresql.Revocation) error {
+func (s *fakeServer) RevokePredecessor(context.Context, postgresql.Reservation, *postgresql.Facts) ([]string, error) {
+	return nil, nil
+}
+
+func (s *fakeServer) Expire(context.Context, postgresql.Reservation, time.Time, time.Time) error {
+	return nil
+}
+
+func (s *fakeServer) Revoke(_ context.Context, r postgresql.Reservation) error {
 	s.changes.Revoked = r.Role
 	return nil
 }

@@ -259,6 +259,9 @@ func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *role.Plan) m
 	if f.Credential != nil && f.Credential.Issued() {
 		o.PreviousLogin = f.PreviousLogin(mg)
 	}
+	if !p.Blocked && previousToEnd(mg, f) != nil { // The overlap can have begun with this report.
+		observation.ResourceUpToDate, observation.Diff = false, cmp.Or(observation.Diff, "previous login")
+	}
 	if p.Blocked {
 		e.Forget(mg)
 	} else {

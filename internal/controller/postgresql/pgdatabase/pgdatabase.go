@@ -2,15 +2,16 @@
 // and its extensions. Package role has the rules for that role and its credentials.
 //
 // Observe gathers the facts, decides what to change, and reports. Create and Update run the same
-// steps: they reserve both names in the registry, and then apply the role, the database, the password
-// and the extensions. After an interruption, the next reconcile finds the state on the server and
-// continues.
+// steps: they end the access that must end, reserve both names in the registry, and then apply the
+// role, the database, the password and the extensions. After an interruption, the next reconcile
+// finds the state on the server and continues.
 package pgdatabase
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
@@ -93,7 +94,9 @@ type server interface {
 	EnsureDatabase(context.Context, postgresql.Reservation, postgresql.DatabaseSpec) error
 	EnsureExtensions(ctx context.Context, r postgresql.Reservation, password string, specs []postgresql.ExtensionSpec) ([]postgresql.ExtensionResult, error)
 	RecordCredential(ctx context.Context, r postgresql.Reservation, version string) error
-	Revoke(context.Context, postgresql.Reservation, postgresql.Revocation) error
+	Revoke(context.Context, postgresql.Reservation) error
+	RevokePredecessor(context.Context, postgresql.Reservation, *postgresql.Facts) ([]string, error)
+	Expire(ctx context.Context, r postgresql.Reservation, superseded, deadline time.Time) error
 	Retain(context.Context, postgresql.Reservation) error
 	DropDatabase(ctx context.Context, r postgresql.Reservation, terminate bool) error
 }

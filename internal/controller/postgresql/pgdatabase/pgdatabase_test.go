@@ -244,8 +244,8 @@ func TestOverlapAfterError(t *testing.T) {
 	}
 	fails = false
 	o, err := e.Observe(t.Context(), mg)
-	if err != nil || !o.ResourceUpToDate {
-		t.Fatalf("want no change, got diff %q and error %v", o.Diff, err)
+	if err != nil || o.Diff != "previous login" {
+		t.Fatalf("want only the deadline to be stored, got diff %q and error %v", o.Diff, err)
 	}
 	if p := mg.Status.AtProvider.PreviousLogin; p == nil || p.ValidUntil == nil || !p.ValidUntil.After(time.Now()) {
 		t.Errorf("want the previous login to work for a day, got %v", p)

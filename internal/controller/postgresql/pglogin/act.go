@@ -1,7 +1,6 @@
 package pglogin
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +25,12 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 }
 
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
+	if removed(mg) {
+		if err := e.instance.Revoke(ctx, e.facts.Reservation); err != nil {
+			return managed.ExternalUpdate{}, fail(mg, err)
+		}
+		return managed.ExternalUpdate{}, role.ObserveAgain(ctx, mg, e.Observe)
+	}
 	if err := e.act(ctx, mg, e.facts); err != nil {
 		return managed.ExternalUpdate{}, fail(mg, err)
 	}
@@ -37,6 +42,12 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 // changes only what differs.
 func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) error {
 	e.Forget(mg)
+	if demoted(mg, f) {
+		if err := e.instance.Revoke(ctx, f.Reservation); err != nil {
+			return err
+		}
+		f.Server.Role.Login = false // It gets LOGIN back together with its password.
+	}
 	databaseOwner, err := e.ownerCredential(ctx)
 	if err != nil {
 		return err
@@ -70,12 +81,14 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	if r == nil {
 		return managed.ExternalDelete{}, err
 	}
-	db, how := e.database, postgresql.Revocation{EndSessions: true}
+	db := e.database
 	waits := db != nil && droppedWith(mg, db)
-	if db != nil && !waits {
-		how.Owner, err = e.ownerCredential(ctx) // The login and its sessions also end without it.
+	if err = e.instance.Revoke(ctx, *r); err == nil && db != nil && !waits {
+		var owner postgresql.Credential
+		if owner, err = e.ownerCredential(ctx); err == nil {
+			err = e.instance.RevokePrivileges(ctx, *r, owner)
+		}
 	}
-	err = cmp.Or(e.instance.Revoke(ctx, *r, how), err)
 	noOwner := errors.Is(err, postgresql.ErrLoginRejected) || group.ReasonOf(err) == v1alpha1.ReasonCredentialNotReady
 	switch {
 	case errors.Is(err, postgresql.ErrRestoredCopy):

@@ -8,17 +8,25 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		exists, err := e.MustDrop(ctx, mg, func() (*postgresql.Reservation, error) { return e.Held(ctx, mg) }, e.instance.RetainRole)
 		return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, connect.WithReason(err, group.ReasonOf(err))
+	}
+	if removed(mg) {
+		revoked, err := e.observeRemoved(ctx, mg)
+		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: revoked}, fail(mg, err)
 	}
 	f, err := e.gather(ctx, mg)
 	if err != nil {
@@ -36,6 +44,31 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.E
 		o.ConnectionDetails = e.ConnectionDetails(e.database.Status.AtProvider.Consumer, e.Names.Role)
 	}
 	return o, nil
+}
+
+// removed reports whether the composite no longer has this login. It deletes the object when Ready
+// has the reason Deleting, and can report until then that the login still has access.
+func removed(mg *v1alpha1.PGLogin) bool {
+	return mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] != "" && mg.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete
+}
+
+// observeRemoved reports whether the access of a removed login has ended.
+func (e *external) observeRemoved(ctx context.Context, mg *v1alpha1.PGLogin) (bool, error) {
+	f, err := e.instance.Observe(ctx, e.Names)
+	if err != nil {
+		return false, err
+	}
+	if e.Holds(mg, f.RoleRow) && f.Role.HasAccess() {
+		e.facts = &role.Facts{Reservation: postgresql.Reservation{Names: e.Names, Owner: f.RoleRow.Owner}}
+		return false, nil
+	}
+	setup.Mark(mg, xpv2.Deleting())
+	return true, nil
+}
+
+// demoted reports whether the role must lose the access Owner.
+func demoted(mg *v1alpha1.PGLogin, f *role.Facts) bool {
+	return f.Server.Role != nil && f.Server.Role.MemberOfOwner && mg.Spec.ForProvider.Access != v1alpha1.AccessOwner
 }
 
 func observeError(mg *v1alpha1.PGLogin, err error) (managed.ExternalObservation, error) {
@@ -95,6 +128,8 @@ func decide(mg *v1alpha1.PGLogin, f *role.Facts) *role.Plan {
 	switch {
 	case f.Blocked != nil:
 		return role.Blocked(v1alpha1.TypeRoleReady, f.Blocked)
+	case demoted(mg, f): // This needs neither a password nor a login, which the role could prevent.
+		return &role.Plan{Exists: true, Diff: []string{"access"}}
 	case !f.Credential.Issued():
 		return role.Blocked(v1alpha1.TypeRoleReady, f.Credential.Missing)
 	case f.Server.Role == nil:

@@ -192,39 +192,47 @@ func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error
 	return "", nil
 }
 
-// PreviousLogin returns the login of the superseded credential, or nil if there is none with LOGIN.
-// The overlap begins when the current credential is delivered. It does not depend on sessions: an
-// application may have no open connection, and still know only the previous credential.
-func (f *Facts) PreviousLogin(mg setup.Object) *v1alpha1.PreviousLogin {
-	s, p := specOf(mg), &v1alpha1.PreviousLogin{Name: f.Reservation.Second}
-	if p.Name == "" || !f.Credential.Issued() {
-		return nil
+// Overlap returns how long a superseded credential works.
+func Overlap(mg setup.Object) time.Duration {
+	if s := specOf(mg).SecondLogin; s != nil && s.Overlap != nil {
+		return s.Overlap.Truncate(time.Second)
 	}
-	if p.Name == f.Credential.Login {
-		p.Name = f.Reservation.Role
-	}
-	_, server := f.Role(p.Name)
-	if server.Role == nil || !server.Role.Login {
-		return nil
-	}
-	// The time is about the current credential only if the status has its version.
-	if delivered := *s.verifiedTime; delivered != nil && s.credentialVersion.ID == f.Credential.Version.ID && IsTrue(mg, v1alpha1.TypeLoginVerified) {
-		overlap := ptr.Deref(s.SecondLogin.Overlap, metav1.Duration{Duration: defaultOverlap})
-		p.ValidUntil = ptr.To(metav1.NewTime(delivered.Add(overlap.Duration)))
-	}
-	// An object that retained the database has left its deadline on the server.
-	if end := server.Role.ValidUntil; end != nil && (p.ValidUntil == nil || end.Before(p.ValidUntil.Time)) {
-		p.ValidUntil = ptr.To(metav1.NewTime(*end).Rfc3339Copy())
-	}
-	return p
+	return defaultOverlap
 }
 
-// ExpiredLogin returns the name of the previous login if it must be revoked now, by the clock of the
-// server. The delivery of the current credential must have been verified.
-func (f *Facts) ExpiredLogin(mg setup.Object) string {
-	p, v := f.PreviousLogin(mg), f.Verification
-	if v == nil || v.LoginCheck.Reason != v1alpha1.ReasonPassed || p == nil || p.ValidUntil == nil || f.Server.Time.Before(p.ValidUntil.Time) {
-		return ""
+// PreviousLogin returns the login of the superseded credential, or nil if there is none with access.
+// The overlap begins when the current credential is first delivered. It does not depend on sessions: an
+// application may have no open connection, and still know only the previous credential.
+func (f *Facts) PreviousLogin(mg *v1alpha1.PGDatabase) *v1alpha1.PreviousLogin {
+	status, name := mg.Status.AtProvider, f.Reservation.Second
+	if name == "" || f.Credential == nil || !f.Credential.Issued() && status.PreviousLogin == nil {
+		return nil
 	}
-	return p.Name
+	if name == cmp.Or(f.Credential.Login, status.Login) {
+		name = f.Reservation.Role
+	}
+	_, server := f.Role(name)
+	if !server.Role.HasAccess() {
+		return nil
+	}
+	after := func(start time.Time) *time.Time {
+		if start.After(f.Server.Time) { // The clock of the server was wrong.
+			start = f.Server.Time
+		}
+		return ptr.To(start.Add(Overlap(mg)))
+	}
+	end := server.Role.ValidUntil
+	switch delivered := status.LoginVerifiedTime; {
+	case end != nil && !end.After(f.Server.Time): // An expired password never works again.
+	case end != nil && server.RoleRow != nil && !server.RoleRow.SupersededTime.IsZero():
+		end = after(server.RoleRow.SupersededTime)
+	case delivered == nil || status.CredentialVersion.ID != f.Credential.Version.ID || !IsTrue(mg, v1alpha1.TypeLoginVerified):
+		// The current credential is not known to be delivered.
+	case end == nil || after(delivered.Time).Before(*end): // An adopted role keeps an earlier deadline.
+		end = after(delivered.Time)
+	}
+	if end == nil {
+		return &v1alpha1.PreviousLogin{Name: name}
+	}
+	return &v1alpha1.PreviousLogin{Name: name, ValidUntil: ptr.To(metav1.NewTime(*end).Rfc3339Copy())}
 }

@@ -68,8 +68,6 @@ func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
 		return p
 	case len(v.Drift) > 0:
 		p.Diff = v.Drift
-	case f.ExpiredLogin(mg) != "":
-		p.Diff = []string{"previous login"}
 	case f.Credential.Issued():
 		p.add(Passed(v1alpha1.TypeRoleReady), false)
 	default:
