@@ -111,11 +111,11 @@ func TestLogins(t *testing.T) {
 	p.update("login-read-only", yes(1, "LoginVerified", "Ready"))
 	is("all work", "TRUE Available", ok, composed...)
 
-	// The first call marks the resources, so that the provider deletes what they stand for. The second
-	// call leaves them out.
+	// The first call marks the resources, so that the provider deletes what they stand for. The PGLogin
+	// stays until its access has ended.
 	conditions := withCondition("LoginsReady", "True", "Available", "", 1)
 	tenant = xr(withLogins("reporting"), conditions)
-	is("one removed", "TRUE Available", ok, "credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-reporting",
+	is("one removed", "FALSE Waiting", no, "credential-read-only", "credential-reporting", "database", "external-secret", "external-secret-reporting",
 		"login-read-only", "login-reporting")
 	for _, name := range []string{"login-read-only", "credential-read-only"} {
 		o := p.observed[name].AsMap()
@@ -125,10 +125,18 @@ func TestLogins(t *testing.T) {
 		}
 	}
 	composed = []string{"credential-reporting", "database", "external-secret", "external-secret-reporting", "login-reporting"}
+	is("one resists", "FALSE Waiting", no, "credential-reporting", "database", "external-secret", "external-secret-reporting",
+		"login-read-only", "login-reporting")
+	if m := p.message("LoginsReady"); !strings.Contains(m, `"read-only" may still have access`) {
+		t.Errorf("the message does not name the login: %s", m)
+	}
+	revoked := withCondition("Ready", "False", "Deleting", "", 1)
+	p.update("login-read-only", revoked)
 	is("one deleted", "TRUE Available", ok, composed...)
 	is("one left", "TRUE Available", ok, composed...)
 	tenant = xr(conditions)
-	is("all removed", "TRUE Available", ok, "credential-reporting", "database", "external-secret", "login-reporting")
+	is("all removed", "FALSE Waiting", no, "credential-reporting", "database", "external-secret", "login-reporting")
+	p.update("login-reporting", revoked)
 	is("all deleted", "TRUE Available", ok, "database", "external-secret")
 	tenant = xr()
 	is("never had any", "", ok, "database", "external-secret")

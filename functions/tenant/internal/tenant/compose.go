@@ -8,6 +8,7 @@ package tenant
 
 import (
 	"fmt"
+	"strings"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
@@ -55,7 +56,9 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 		t.credential.deliver()
 	}
 	logins := t.composeLogins()
-	t.composeRemovedLogins()
+	if revoking := t.composeRemovedLogins(); len(revoking) > 0 {
+		logins = composite.Waiting(v1alpha1.TypeLoginsReady, strings.Join(revoking, " "))
+	}
 	if t.Err != nil {
 		return nil, t.Err
 	}

@@ -126,9 +126,10 @@ func (l *additionalLogin) composeRole() {
 }
 
 // composeRemovedLogins deletes the roles and KV secrets of logins that are not in the spec any more.
-// That takes two calls. The first marks their managed resources as removed, because the provider
-// keeps the external resources of a live Tenant otherwise. The second leaves them out.
-func (t *tenant) composeRemovedLogins() {
+// It first marks their managed resources as removed, because the provider keeps the external
+// resources of a live Tenant otherwise. Then it leaves them out: a PGLogin only after its access has
+// ended. It returns a message for each login until then.
+func (t *tenant) composeRemovedLogins() (revoking []string) {
 	for _, resource := range slices.Sorted(maps.Keys(t.Observed)) {
 		gvk := postgresqlv1alpha1.PGLoginGroupVersionKind
 		login, ok := strings.CutPrefix(resource, prefixLogin)
@@ -142,8 +143,13 @@ func (t *tenant) composeRemovedLogins() {
 		o := composite.Get[map[string]any, struct{}](t.Builder, resource, gvk)
 		forProvider, _ := o.Spec["forProvider"].(map[string]any)
 		marked := o.Metadata.Annotations[commonv1alpha1.AnnotationRemoved] != "" && forProvider["deletionPolicy"] == string(commonv1alpha1.DeletionDelete)
-		if forProvider == nil || marked {
+		ready, _ := o.Conditions.Get(xpv2.TypeReady)
+		hasAccess := gvk == postgresqlv1alpha1.PGLoginGroupVersionKind && ready.Reason != xpv2.ReasonDeleting
+		if forProvider == nil || marked && !hasAccess {
 			continue
+		}
+		if hasAccess {
+			revoking = append(revoking, fmt.Sprintf("The removed login %q may still have access: see %s.", login, o))
 		}
 		forProvider["deletionPolicy"] = string(commonv1alpha1.DeletionDelete)
 		o.Annotations[commonv1alpha1.AnnotationRemoved] = "true"
@@ -153,4 +159,5 @@ func (t *tenant) composeRemovedLogins() {
 		o.Compose(o.Spec)
 		o.SetReady(false)
 	}
+	return revoking
 }
