@@ -12,8 +12,11 @@ import (
 func TestLimits(t *testing.T) {
 	a := admit(t, "crds/postgresql.terdut.ryuvia.com_clusterproviderconfigs.yaml")
 	for name, tc := range map[string]struct{ fields, wantErr string }{
-		"none":                  {`"port": 5432`, ""},
-		"all":                   {`"limits": {"connectionLimit": 100, "databasesPerNamespace": 20}, "allowedNamespaces": {"from": "Selector", "selector": {"matchLabels": {"a": "b"}}}`, ""},
+		"none": {`"port": 5432`, ""},
+		"all": {
+			`"limits": {"connectionLimit": 100, "databasesPerNamespace": 20}, "allowedNamespaces": {"from": "Selector", "selector": {"matchLabels": {"a": "b"}}}`,
+			"",
+		},
 		"no connections":        {`"limits": {"connectionLimit": 0}`, "spec.limits.connectionLimit"},
 		"unlimited connections": {`"limits": {"connectionLimit": -1}`, "spec.limits.connectionLimit"},
 		"no databases":          {`"limits": {"databasesPerNamespace": 0}`, "spec.limits.databasesPerNamespace"},

@@ -18,8 +18,11 @@ func TestSecretCheckInput(t *testing.T) {
 		spec string
 		want string // Part of the error. Empty: the object is valid.
 	}{
-		"Least":      {spec: "{forProvider: {secretRef: {name: a}, requiredKeys: [{name: a}]}}"},
-		"Connection": {"{writeConnectionSecretToRef: {name: b}, forProvider: {secretRef: {name: a}, requiredKeys: [{name: a}]}}", "spec: Invalid value: a SecretCheck has no connection details"},
+		"Least": {spec: "{forProvider: {secretRef: {name: a}, requiredKeys: [{name: a}]}}"},
+		"Connection": {
+			"{writeConnectionSecretToRef: {name: b}, forProvider: {secretRef: {name: a}, requiredKeys: [{name: a}]}}",
+			"spec: Invalid value: a SecretCheck has no connection details",
+		},
 		"SecretName": {params("{name: A_b}", "{name: a}", ""), "spec.forProvider.secretRef: Invalid value: name must be a valid Secret name"},
 		"Dotted":     {params("{name: a.b-c.d}", "{name: .dockerconfigjson}, {name: a..b}, {name: _-.x}", ""), ""},
 		"DotKey":     {params("{name: a}", "{name: .}", ""), "spec.forProvider.requiredKeys[0].name: Invalid value"},
@@ -30,8 +33,15 @@ func TestSecretCheckInput(t *testing.T) {
 		"Annotation": {params("{name: a}", "{name: a}", "rotation: {rotatedAtAnnotation: a b}"), "spec.forProvider.rotation.rotatedAtAnnotation: Invalid value"},
 		"Prefix":     {params("{name: a}", "{name: a}", "rotation: {rotatedAtAnnotation: A_b/c}"), "spec.forProvider.rotation.rotatedAtAnnotation: Invalid value"},
 		"Injection":  {params("{name: a}", "{name: a}", "injection: {mode: EnvVars}, workloadRefs: [{kind: Deployment, name: a, containers: [a]}]"), ""},
-		"Containers": {params("{name: a}", "{name: a}", "injection: {mode: EnvVars}, workloadRefs: [{kind: Deployment, name: a}]"), "injection.mode EnvVars needs workloadRefs with containers"},
-		"Good":       {params("{name: a}", "{name: a}", "rotation: {rotatedAtAnnotation: example.org/rotated_At.x}, externalSecretRef: {name: a.b}, workloadRefs: [{kind: Deployment, name: a-b}]"), ""},
+		"Containers": {
+			params("{name: a}", "{name: a}", "injection: {mode: EnvVars}, workloadRefs: [{kind: Deployment, name: a}]"),
+			"injection.mode EnvVars needs workloadRefs with containers",
+		},
+		"Good": {
+			params("{name: a}", "{name: a}",
+				"rotation: {rotatedAtAnnotation: example.org/rotated_At.x}, externalSecretRef: {name: a.b}, workloadRefs: [{kind: Deployment, name: a-b}]"),
+			"",
+		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -14,7 +14,8 @@ func TestProvisionInput(t *testing.T) {
 	contract := func(t *testing.T, secret, rules, more string) map[string]any {
 		t.Helper()
 		obj := map[string]any{}
-		if err := json.Unmarshal([]byte(`{"apiVersion": "terdut.ryuvia.com/v1alpha1", "kind": "SecretContract", "metadata": {"name": "orders", "namespace": "shop"}, "spec": {
+		if err := json.Unmarshal([]byte(`{"apiVersion": "terdut.ryuvia.com/v1alpha1", "kind": "SecretContract",
+			"metadata": {"name": "orders", "namespace": "shop"}, "spec": {
 			"secretRef": {"name": "`+secret+`"}, "requiredKeys": [`+rules+`] `+more+`}}`), &obj); err != nil {
 			t.Fatalf("%s %s: %v", rules, more, err)
 		}
@@ -31,21 +32,46 @@ func TestProvisionInput(t *testing.T) {
 		old                 string // The previous provision, for an update.
 		want                string // Part of the error. Empty: the object is valid.
 	}{
-		"Least":         {secret, rules, plain, "", ""},
-		"Whole":         {secret, rules, `, "provision": {"baoRef": {"name": "b"}, "secretStoreRef": {"kind": "SecretStore", "name": "s"}, "path": "smtp/web", "rotation": {"trigger": "may"}, ` + keys + `}`, "", ""},
-		"SomeKeys":      {secret, rules, `, "provision": {"keys": [{"name": "host", "value": "db"}]}`, "", ""},
-		"Symbols":       {secret, rules, `, "provision": {"keys": [{"name": "password", "generate": {"length": 64, "symbols": true}}]}`, "", ""},
-		"NoKeys":        {secret, rules, `, "provision": {}`, "", "spec.provision.keys: Required value"},
-		"EmptyKeys":     {secret, rules, `, "provision": {"keys": []}`, "", "spec.provision.keys: Invalid value: 0"},
-		"Twice":         {secret, rules, `, "provision": {"keys": [{"name": "host", "value": "a"}, {"name": "host", "value": "b"}]}`, "", "spec.provision.keys[1]: Duplicate value"},
-		"NotNamed":      {secret, rules, `, "provision": {"keys": [{"name": "token", "generate": {}}]}`, "", "provision.keys must only have keys of requiredKeys"},
-		"Both":          {secret, rules, `, "provision": {"keys": [{"name": "host", "value": "a", "generate": {}}]}`, "", "spec.provision.keys[0]: Invalid value: set exactly one of value and generate"},
-		"Neither":       {secret, rules, `, "provision": {"keys": [{"name": "host"}]}`, "", "spec.provision.keys[0]: Invalid value: set exactly one of value and generate"},
-		"TooShort":      {secret, `{"name": "password", "minLength": 33}, {"name": "host"}`, plain, "", "provision.keys must generate values with a length that requiredKeys allows"},
-		"TooLong":       {secret, `{"name": "password", "maxLength": 31}, {"name": "host"}`, plain, "", "provision.keys must generate values with a length that requiredKeys allows"},
-		"JustRight":     {secret, `{"name": "password", "minLength": 32, "maxLength": 32}, {"name": "host", "minLength": 2000}`, plain, "", ""},
-		"Weak":          {secret, `{"name": "password"}`, `, "provision": {"keys": [{"name": "password", "generate": {"length": 8}}]}`, "", "spec.provision.keys[0].generate.length"},
-		"OtherStore":    {secret, rules, `, "provision": {"secretStoreRef": {"kind": "Vault", "name": "s"}, ` + keys + `}`, "", `spec.provision.secretStoreRef.kind: Unsupported value: "Vault"`},
+		"Least": {secret, rules, plain, "", ""},
+		"Whole": {
+			secret, rules, `, "provision": {"baoRef": {"name": "b"}, "secretStoreRef": {"kind": "SecretStore", "name": "s"}, "path": "smtp/web",
+				"rotation": {"trigger": "may"}, ` + keys + `}`, "",
+			"",
+		},
+		"SomeKeys":  {secret, rules, `, "provision": {"keys": [{"name": "host", "value": "db"}]}`, "", ""},
+		"Symbols":   {secret, rules, `, "provision": {"keys": [{"name": "password", "generate": {"length": 64, "symbols": true}}]}`, "", ""},
+		"NoKeys":    {secret, rules, `, "provision": {}`, "", "spec.provision.keys: Required value"},
+		"EmptyKeys": {secret, rules, `, "provision": {"keys": []}`, "", "spec.provision.keys: Invalid value: 0"},
+		"Twice": {
+			secret, rules, `, "provision": {"keys": [{"name": "host", "value": "a"}, {"name": "host", "value": "b"}]}`, "",
+			"spec.provision.keys[1]: Duplicate value",
+		},
+		"NotNamed": {secret, rules, `, "provision": {"keys": [{"name": "token", "generate": {}}]}`, "", "provision.keys must only have keys of requiredKeys"},
+		"Both": {
+			secret, rules, `, "provision": {"keys": [{"name": "host", "value": "a", "generate": {}}]}`, "",
+			"spec.provision.keys[0]: Invalid value: set exactly one of value and generate",
+		},
+		"Neither": {
+			secret, rules, `, "provision": {"keys": [{"name": "host"}]}`, "",
+			"spec.provision.keys[0]: Invalid value: set exactly one of value and generate",
+		},
+		"TooShort": {
+			secret, `{"name": "password", "minLength": 33}, {"name": "host"}`, plain, "",
+			"provision.keys must generate values with a length that requiredKeys allows",
+		},
+		"TooLong": {
+			secret, `{"name": "password", "maxLength": 31}, {"name": "host"}`, plain, "",
+			"provision.keys must generate values with a length that requiredKeys allows",
+		},
+		"JustRight": {secret, `{"name": "password", "minLength": 32, "maxLength": 32}, {"name": "host", "minLength": 2000}`, plain, "", ""},
+		"Weak": {
+			secret, `{"name": "password"}`, `, "provision": {"keys": [{"name": "password", "generate": {"length": 8}}]}`, "",
+			"spec.provision.keys[0].generate.length",
+		},
+		"OtherStore": {
+			secret, rules, `, "provision": {"secretStoreRef": {"kind": "Vault", "name": "s"}, ` + keys + `}`, "",
+			`spec.provision.secretStoreRef.kind: Unsupported value: "Vault"`,
+		},
 		"TwoDeliveries": {secret, rules, `, "externalSecretRef": {"name": "x"}` + plain, "", "set at most one of provision and externalSecretRef"},
 		"Dots":          {secret, rules, `, "provision": {"path": "a/../b", ` + keys + `}`, "", "path must not have empty, . or .. segments"},
 		"Slash":         {secret, rules, `, "provision": {"path": "/a", ` + keys + `}`, "", "path must not have empty, . or .. segments"},

@@ -17,7 +17,10 @@ func TestSecretTemplate(t *testing.T) {
 		"Placeholders": {template: data("DATABASE_URL", "{{ .uri }}&sslrootcert=/etc/postgresql/ca.crt\n{{.password|urlquery}} {{ .dotnet | toJson }}")},
 		"Text":         {template: data("config.json", `{"a": {}}{`)},
 		"Empty":        {template: data("A", "")},
-		"Metadata":     {template: map[string]any{"labels": map[string]any{"example.org/app": "shop", "b": ""}, "annotations": map[string]any{"reloader.stakater.com/match": "true"}}},
+		"Metadata": {template: map[string]any{
+			"labels":      map[string]any{"example.org/app": "shop", "b": ""},
+			"annotations": map[string]any{"reloader.stakater.com/match": "true"},
+		}},
 
 		"StandardKey":    {template: data("password", "x"), want: "data must not have a standard key"},
 		"InvalidKey":     {template: data("a/b", "x"), want: "data must have keys of"},

@@ -63,9 +63,12 @@ const (
 
 // Short names for types of the API.
 type (
-	Rule     = v1alpha1.KeyRule
+	// A Rule says what the value of one key must be.
+	Rule = v1alpha1.KeyRule
+	// A Workload must consume the Secret.
 	Workload = v1alpha1.WorkloadReference
-	Reason   = xpv2.ConditionReason
+	// A Reason names a result.
+	Reason = xpv2.ConditionReason
 	// A Violation has the key from its rule. If that name is invalid, it has the position of the rule,
 	// such as "requiredKeys[3]".
 	Violation = v1alpha1.Finding

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
 // FuzzEvaluate verifies for arbitrary rules and data that Evaluate does not panic, is

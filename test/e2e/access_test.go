@@ -137,11 +137,14 @@ func TestAccess(t *testing.T) {
 	for _, r := range []string{role(storeA), role(storeB)} {
 		eventually(t, "the access of "+r+" to be deleted", func(ctx context.Context) error { return noAccess(ctx, r) })
 	}
+	eventually(t, "the KV secret to be deleted", func(context.Context) error {
+		if kvMetadata(t, pathB) != nil {
+			return fmt.Errorf("%s still exists", pathB)
+		}
+		return nil
+	})
 	if kvMetadata(t, pathA) == nil {
 		t.Error("the retained KV secret was deleted")
-	}
-	if kvMetadata(t, pathB) != nil {
-		t.Error("the KV secret still exists")
 	}
 }
 

@@ -55,7 +55,6 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 	return u.list
 }
 
-// uses collects the references of one pod to the Secret.
 // ContainerUses returns the references of one container of a pod, with the volumes that it mounts.
 func ContainerUses(pod *corev1.PodSpec, c corev1.Container, target Target) []Use {
 	mounted := slices.DeleteFunc(slices.Clone(pod.Volumes), func(v corev1.Volume) bool {
@@ -64,6 +63,7 @@ func ContainerUses(pod *corev1.PodSpec, c corev1.Container, target Target) []Use
 	return Uses(&corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: mounted}, target)
 }
 
+// uses collects the references of one pod to the Secret.
 type uses struct {
 	target Target
 	list   []Use

@@ -91,7 +91,7 @@ func (w *Wire) RoundTrip(r *http.Request) (rsp *http.Response, err error) {
 			w.mu.Lock()
 			w.sent = append(w.sent, r.Method+" "+strings.TrimPrefix(r.URL.Path, "/api/"))
 			w.mu.Unlock()
-			rsp, err = w.base.RoundTrip(r)
+			rsp, err = w.base.RoundTrip(r) //nolint:bodyclose // The caller closes it.
 			return err
 		})
 	}

@@ -87,14 +87,14 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin) (f *role.Fa
 		}
 	}
 	if f.Blocked = e.checkDatabase(mg, f.Server); f.Blocked != nil {
-		return f, nil
+		return f, nil //nolint:nilerr // A blocked object is a result, not a failure.
 	}
 	if f.Reservation, err = e.Reservation(ctx, mg, f.Server); err != nil {
 		return nil, err
 	}
 	ownership := e.Explain(ctx, mg, f.Reservation, f.Server.Check(postgresql.KindRole, f.Reservation))
 	if f.Blocked = cmp.Or(ownership, role.CheckConnectionLimit(mg, f.Server.Role, e.Config)); f.Blocked != nil {
-		return f, nil
+		return f, nil //nolint:nilerr // As above.
 	}
 	if f.Blocked, err = e.SecretConflict(ctx, mg); f.Blocked != nil || err != nil {
 		return f, err
