@@ -27,7 +27,7 @@ test-all: ## Run all tests that need no Pods, which takes about an hour
 
 .PHONY: test-cluster
 test-cluster: ## Test with real Pods: on a node of its own (root, Linux), or with CONTEXT=name REGISTRY=host/path
-	@./test/cluster/run $(if $(filter command line,$(origin CONTEXT)),'$(CONTEXT)' '$(REGISTRY)')
+	@./test/cluster/run $(if $(filter command line,$(origin CONTEXT)),'$(CONTEXT)' '$(REGISTRY)',$(if $(REGISTRY),$(error pass CONTEXT=name as an argument of make)))
 
 .PHONY: deploy
 deploy: ## Build this commit, push it to REGISTRY=host/path, and install it in kubectl's current cluster

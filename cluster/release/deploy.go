@@ -25,8 +25,8 @@ func Deploy(ctx context.Context, o Options, manifest string) error {
 		return err
 	}
 	o.report("Deploying to the context %s", cluster)
-	if _, err := kubectl(ctx, "get", "namespace/crossplane-system", "crd/imageconfigs.pkg.crossplane.io"); err != nil {
-		return fmt.Errorf("cannot find Crossplane in the namespace crossplane-system: %w", err)
+	if _, err := kubectl(ctx, "get", "--namespace=crossplane-system", "deployment/crossplane"); err != nil {
+		return fmt.Errorf("cannot find Crossplane in the namespace crossplane-system, see docs/install.md: %w", err)
 	}
 	nodes, err := kubectl(ctx, "get", "nodes", "--output=jsonpath={.items[*].status.nodeInfo.architecture}")
 	if err != nil {
