@@ -2,6 +2,7 @@ package main
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/customresourcesgate"
@@ -30,16 +31,20 @@ func cacheOptions(own string, watched ...string) cache.Options {
 	return o
 }
 
+// workloadAnnotations are those with which a workload approves a SecretContract and controls restarts.
+var workloadAnnotations = []string{
+	secretsv1alpha1.AnnotationApprovedContract, secretsv1alpha1.AnnotationApprovedVariables,
+	secretsv1alpha1.AnnotationReloadsSecrets, secretsv1alpha1.AnnotationAllowRecreate,
+}
+
 // strip removes the parts of an object that the provider does not read. The cache has only the
 // metadata of Secrets and workloads. strip also removes their annotations, because kubectl apply
-// copies the data of a Secret into one. It keeps those that name the owner of a credential, and those
-// with which a workload approves a contract and controls restarts.
+// copies the data of a Secret into one. It keeps those that name the owner of a credential, and
+// workloadAnnotations.
 func strip(in any) (any, error) {
 	if m, ok := in.(*metav1.PartialObjectMetadata); ok {
 		maps.DeleteFunc(m.Annotations, func(name, _ string) bool {
-			return !strings.HasPrefix(name, credential.OwnerAnnotations) &&
-				name != secretsv1alpha1.AnnotationApprovedContract && name != secretsv1alpha1.AnnotationApprovedVariables &&
-				name != secretsv1alpha1.AnnotationReloadsSecrets && name != secretsv1alpha1.AnnotationAllowRecreate
+			return !strings.HasPrefix(name, credential.OwnerAnnotations) && !slices.Contains(workloadAnnotations, name)
 		})
 	}
 	return cache.TransformStripManagedFields()(in)

@@ -126,7 +126,7 @@ func bounds[T int64 | float64](add func(string, ...any), unit string, minimum, m
 		add("%s%s", number(minimum), unit)
 	case minimum != nil && maximum != nil:
 		add("%s to %s%s", number(minimum), number(maximum), unit)
-	case minimum != nil && (*minimum != 0 || unit == ""):
+	case minimum != nil && (*minimum != 0 || unit == ""): // A minimum length of 0 is not a limit.
 		add("at least %s%s", number(minimum), unit)
 	case maximum != nil:
 		add("at most %s%s", number(maximum), unit)

@@ -74,7 +74,8 @@ func (k *kind) Fields(section string) []field {
 		similar = k.Similar.Fields(section)
 	}
 	return slices.DeleteFunc(fieldsOf(section, new(k.Schema.Properties[section])), func(f field) bool {
-		return section == "metadata" || slices.Contains(similar, f) || k.Managed() && slices.ContainsFunc(inherited, f.within)
+		isInherited := k.Managed() && slices.ContainsFunc(inherited, f.within)
+		return section == "metadata" || slices.Contains(similar, f) || isInherited
 	})
 }
 
@@ -94,7 +95,7 @@ func (k *kind) Missing() []string {
 func (k *kind) Columns(wide bool) []string {
 	var names []string
 	for _, c := range k.Version.AdditionalPrinterColumns {
-		if wide == (c.Priority > 0) {
+		if wideOnly := c.Priority > 0; wideOnly == wide {
 			names = append(names, c.Name)
 		}
 	}

@@ -111,13 +111,21 @@ func compare(path string, was, is *extv1.JSONSchemaProps) []string {
 			found = append(found, path+"."+name+" was removed, and was not deprecated")
 		}
 	}
-	if was.Items != nil && is.Items != nil && was.Items.Schema != nil && is.Items.Schema != nil {
-		found = append(found, compare(path+"[]", was.Items.Schema, is.Items.Schema)...)
-	}
-	if a, b := was.AdditionalProperties, is.AdditionalProperties; a != nil && b != nil && a.Schema != nil && b.Schema != nil {
-		found = append(found, compare(path+"[]", a.Schema, b.Schema)...)
+	if before, now := elementSchema(was), elementSchema(is); before != nil && now != nil {
+		found = append(found, compare(path+"[]", before, now)...)
 	}
 	return found
+}
+
+// elementSchema returns the schema of the elements of a list or map, or nil.
+func elementSchema(s *extv1.JSONSchemaProps) *extv1.JSONSchemaProps {
+	switch {
+	case s.Items != nil:
+		return s.Items.Schema
+	case s.AdditionalProperties != nil:
+		return s.AdditionalProperties.Schema
+	}
+	return nil
 }
 
 func main() {

@@ -114,11 +114,11 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 // remove stops the process of a revision.
 func (r *reconciler) remove(key string) {
 	r.runtime.mu.Lock()
-	i := r.runtime.instances[key]
+	inst := r.runtime.instances[key]
 	delete(r.runtime.instances, key)
 	r.runtime.mu.Unlock()
-	if i != nil && i.proc != nil {
-		i.proc.Stop(stopGrace)
+	if inst != nil && inst.proc != nil {
+		inst.proc.Stop(stopGrace)
 	}
 }
 
@@ -138,43 +138,53 @@ func (r *reconciler) ensure(ctx context.Context, key string, pr pkgv1.PackageRev
 		return 0, fmt.Errorf("cannot parse package reference: %w", err)
 	}
 
-	r.runtime.mu.Lock()
-	i := r.runtime.instances[key]
-	if i == nil {
-		pkg := path.Base(ref.Context().RepositoryStr())
-		i = &instance{info: Instance{Package: pkg, Revision: pr.GetName(), LogFile: filepath.Join(r.runtime.o.Logs, pkg+".log")}}
-		r.runtime.instances[key] = i
-	}
-	r.runtime.mu.Unlock()
-	if !i.running() {
+	inst := r.ensureInstance(key, path.Base(ref.Context().RepositoryStr()), pr.GetName())
+	if !inst.running() {
 		if pr.GetCondition(pkgv1.TypeRevisionHealthy).Status != corev1.ConditionTrue {
 			return 0, errors.New("the package's objects are not installed yet")
 		}
 		r.runtime.mu.Lock()
-		wait, newPorts := i.backOff(time.Now()), i.restarts > maxRestartsWithPorts
+		wait, newPorts := inst.backOff(time.Now()), inst.restarts > maxRestartsWithPorts
 		r.runtime.mu.Unlock()
 		if wait > 0 {
-			return wait, fmt.Errorf("the process has ended and will restart, see %s", i.info.LogFile)
+			return wait, fmt.Errorf("the process has ended and will restart, see %s", inst.info.LogFile)
 		}
 		prog, err := fetch(ctx, ref.Name(), r.runtime.o.Dir)
 		if err != nil {
 			return 0, err
 		}
-		if err := r.start(ctx, i, pr, prog, certs, newPorts); err != nil {
+		if err := r.start(ctx, inst, pr, prog, certs, newPorts); err != nil {
 			return 0, err
 		}
 	}
 	f, ok := pr.(*pkgv1.FunctionRevision)
 	if !ok {
-		return 0, nil
+		return 0, nil // Crossplane does not connect to providers.
 	}
-	f.Status.Endpoint = i.info.Address
+	f.Status.Endpoint = inst.info.Address
+	return 0, inst.awaitListening(ctx)
+}
+
+// ensureInstance returns the instance of a revision, and adds it on the first call.
+func (r *reconciler) ensureInstance(key, pkg, revision string) *instance {
+	r.runtime.mu.Lock()
+	inst := r.runtime.instances[key]
+	if inst == nil {
+		inst = &instance{info: Instance{Package: pkg, Revision: revision, LogFile: filepath.Join(r.runtime.o.Logs, pkg+".log")}}
+		r.runtime.instances[key] = inst
+	}
+	r.runtime.mu.Unlock()
+	return inst
+}
+
+// awaitListening waits until the process of a function accepts connections.
+func (i *instance) awaitListening(ctx context.Context) error {
 	if i.listening {
-		return 0, nil
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
-	err = i.proc.Wait(ctx, func(ctx context.Context) error {
+	err := i.proc.Wait(ctx, func(ctx context.Context) error {
 		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", i.info.Address)
 		if err != nil {
 			return err
@@ -182,21 +192,21 @@ func (r *reconciler) ensure(ctx context.Context, key string, pr pkgv1.PackageRev
 		return c.Close()
 	})
 	i.listening = err == nil
-	return 0, err
+	return err
 }
 
 // start starts the process of a revision with the variables that Crossplane's own runtime sets. It
 // adds addresses, because the packages do not run in pods with their own IP address.
 func (r *reconciler) start(
-	ctx context.Context, i *instance, pr pkgv1.PackageRevisionWithRuntime, prog *program, certs *certificates, newPorts bool,
+	ctx context.Context, inst *instance, pr pkgv1.PackageRevisionWithRuntime, prog *program, certs *certificates, newPorts bool,
 ) error {
-	o, info := r.runtime.o, i.info
-	_, function := pr.(*pkgv1.FunctionRevision)
+	o, info := r.runtime.o, inst.info
+	_, isFunction := pr.(*pkgv1.FunctionRevision)
 	// A restarted process keeps its ports, as behind a Service. Crossplane may be connecting to
 	// them.
 	if info.MetricsAddress == "" || newPorts {
 		addresses := []*string{&info.MetricsAddress, &info.HealthAddress}
-		if function {
+		if isFunction {
 			addresses = append(addresses, &info.Address)
 		}
 		for _, a := range addresses {
@@ -216,7 +226,7 @@ func (r *reconciler) start(
 		"METRICS_ADDRESS="+info.MetricsAddress,
 		"HEALTH_ADDRESS="+info.HealthAddress,
 	)
-	if function {
+	if isFunction {
 		args = append(args, "--address="+info.Address)
 		env = append(env, "FUNCTION_NAME="+parent)
 	} else {
@@ -243,7 +253,7 @@ func (r *reconciler) start(
 	}
 	info.PID = proc.Pid()
 	r.runtime.mu.Lock()
-	i.info, i.proc, i.started, i.listening = info, proc, time.Now(), false
+	inst.info, inst.proc, inst.started, inst.listening = info, proc, time.Now(), false
 	r.runtime.mu.Unlock()
 	go func() {
 		<-proc.Done()

@@ -34,10 +34,13 @@ const (
 type pod struct {
 	uid              types.UID
 	proc             *process.Process
-	address, control string
+	address, control string // Host and port of the server, and of the API with which tests control it.
 	dir              string
 	ready            atomic.Bool
 }
+
+// runs reports whether the process is alive and belongs to this Pod, not to an earlier one of its name.
+func (p *pod) runs(kubePod *corev1.Pod) bool { return kubePod.UID == p.uid && !p.proc.Ended() }
 
 func (p *pod) stop() {
 	p.ready.Store(false)
@@ -47,17 +50,17 @@ func (p *pod) stop() {
 
 // Reconcile runs the server of a Pod and reports its health.
 func (s *Servers) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	o := &corev1.Pod{}
-	err := s.client.Get(ctx, req.NamespacedName, o)
+	kubePod := &corev1.Pod{}
+	err := s.client.Get(ctx, req.NamespacedName, kubePod)
 	if client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, fmt.Errorf("cannot get Pod: %w", err)
 	}
-	deleted := err != nil || o.DeletionTimestamp != nil
+	deleted := err != nil || kubePod.DeletionTimestamp != nil
 
 	s.mu.Lock()
 	p := s.pods[req.NamespacedName]
 	s.mu.Unlock()
-	if p != nil && (deleted || o.UID != p.uid || p.proc.Ended()) {
+	if p != nil && (deleted || !p.runs(kubePod)) {
 		s.mu.Lock()
 		delete(s.pods, req.NamespacedName)
 		s.mu.Unlock()
@@ -68,8 +71,8 @@ func (s *Servers) Reconcile(ctx context.Context, req reconcile.Request) (reconci
 		return reconcile.Result{}, nil
 	}
 	if p == nil {
-		if p, err = s.start(ctx, o); err != nil {
-			return reconcile.Result{RequeueAfter: retryPeriod}, s.report(ctx, o, err)
+		if p, err = s.start(ctx, kubePod); err != nil {
+			return reconcile.Result{RequeueAfter: retryPeriod}, s.report(ctx, kubePod, err)
 		}
 		s.mu.Lock()
 		s.pods[req.NamespacedName] = p
@@ -79,15 +82,15 @@ func (s *Servers) Reconcile(ctx context.Context, req reconcile.Request) (reconci
 	err = p.probe(ctx)
 	p.ready.Store(err == nil)
 	if err != nil {
-		return reconcile.Result{RequeueAfter: retryPeriod}, s.report(ctx, o, err)
+		return reconcile.Result{RequeueAfter: retryPeriod}, s.report(ctx, kubePod, err)
 	}
-	return reconcile.Result{RequeueAfter: probePeriod}, s.report(ctx, o, nil)
+	return reconcile.Result{RequeueAfter: probePeriod}, s.report(ctx, kubePod, nil)
 }
 
 // start starts the server of a Pod. It fails until all Secrets and ConfigMaps of the Pod exist.
-func (s *Servers) start(ctx context.Context, o *corev1.Pod) (p *pod, err error) {
-	dir := filepath.Join(s.o.Dir, string(o.UID))
-	p = &pod{uid: o.UID, dir: dir}
+func (s *Servers) start(ctx context.Context, kubePod *corev1.Pod) (p *pod, err error) {
+	dir := filepath.Join(s.o.Dir, string(kubePod.UID))
+	p = &pod{uid: kubePod.UID, dir: dir}
 	for _, a := range []*string{&p.address, &p.control} {
 		if *a, err = process.FreeAddress(); err != nil {
 			return nil, err
@@ -98,32 +101,32 @@ func (s *Servers) start(ctx context.Context, o *corev1.Pod) (p *pod, err error) 
 			_ = os.RemoveAll(dir) // It can contain Secrets.
 		}
 	}()
-	env, err := s.environment(ctx, o, dir)
+	env, err := s.environment(ctx, kubePod, dir)
 	if err != nil {
 		return nil, err
 	}
 	// The last value of a variable wins. In a cluster, all Pods use the same port.
 	env = append(env, "TERDUT_LISTEN_ADDR="+p.address, "TERDUT_CONTROL_ADDR="+p.control)
 	p.proc, err = process.Start(process.Spec{
-		Name: o.Name, Path: s.o.Binary, Env: env, Dir: dir, LogFile: filepath.Join(s.o.Logs, AppName+"-"+o.Namespace+"-"+o.Name+".log"),
+		Name: kubePod.Name, Path: s.o.Binary, Env: env, Dir: dir, LogFile: filepath.Join(s.o.Logs, AppName+"-"+kubePod.Namespace+"-"+kubePod.Name+".log"),
 	})
 	return p, err
 }
 
 // environment returns the variables of a Pod's container, and writes the volumes with Secrets to a
 // folder. Variables that contain the path of a file in a volume are adjusted.
-func (s *Servers) environment(ctx context.Context, o *corev1.Pod, dir string) ([]string, error) {
+func (s *Servers) environment(ctx context.Context, kubePod *corev1.Pod, dir string) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("cannot create folder of Pod: %w", err)
 	}
-	c := o.Spec.Containers[0]
+	c := kubePod.Spec.Containers[0]
 	folders := map[string]string{} // By mount path.
-	for _, v := range o.Spec.Volumes {
+	for _, v := range kubePod.Spec.Volumes {
 		if v.Secret == nil {
 			continue
 		}
 		folder := filepath.Join(dir, v.Name)
-		if err := s.mount(ctx, client.ObjectKey{Namespace: o.Namespace, Name: v.Secret.SecretName}, v.Secret.Items, folder); err != nil {
+		if err := s.mount(ctx, client.ObjectKey{Namespace: kubePod.Namespace, Name: v.Secret.SecretName}, v.Secret.Items, folder); err != nil {
 			return nil, err
 		}
 		for _, m := range c.VolumeMounts {
@@ -134,7 +137,7 @@ func (s *Servers) environment(ctx context.Context, o *corev1.Pod, dir string) ([
 	}
 	var env []string
 	for _, e := range c.Env {
-		v, err := s.value(ctx, o.Namespace, e)
+		v, err := s.value(ctx, kubePod.Namespace, e)
 		if err != nil {
 			return nil, err
 		}
@@ -217,28 +220,28 @@ func (p *pod) probe(ctx context.Context) error {
 }
 
 // report sets the status of a Pod like a kubelet. The problem is nil if the Pod is ready.
-func (s *Servers) report(ctx context.Context, o *corev1.Pod, problem error) error {
+func (s *Servers) report(ctx context.Context, kubePod *corev1.Pod, problem error) error {
 	status, message := corev1.ConditionTrue, ""
 	if problem != nil {
 		status, message = corev1.ConditionFalse, problem.Error()
 	}
-	before := o.DeepCopy()
-	o.Status.Phase = corev1.PodRunning
+	before := kubePod.DeepCopy()
+	kubePod.Status.Phase = corev1.PodRunning
 	for _, t := range []corev1.PodConditionType{corev1.ContainersReady, corev1.PodReady} {
-		i := slices.IndexFunc(o.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == t })
+		i := slices.IndexFunc(kubePod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == t })
 		if i < 0 {
-			i = len(o.Status.Conditions)
-			o.Status.Conditions = append(o.Status.Conditions, corev1.PodCondition{Type: t})
+			i = len(kubePod.Status.Conditions)
+			kubePod.Status.Conditions = append(kubePod.Status.Conditions, corev1.PodCondition{Type: t})
 		}
-		if c := &o.Status.Conditions[i]; c.Status != status || c.Message != message {
+		if c := &kubePod.Status.Conditions[i]; c.Status != status || c.Message != message {
 			c.Status, c.Message, c.LastTransitionTime = status, message, metav1.Now()
 		}
 	}
 	patch := client.MergeFrom(before)
-	if data, err := patch.Data(o); err != nil || string(data) == "{}" {
+	if data, err := patch.Data(kubePod); err != nil || string(data) == "{}" {
 		return err
 	}
-	if err := s.client.Status().Patch(ctx, o, patch); client.IgnoreNotFound(err) != nil {
+	if err := s.client.Status().Patch(ctx, kubePod, patch); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot update status of Pod: %w", err)
 	}
 	return nil

@@ -27,6 +27,8 @@ import (
 // adoptInterval is how often adopt checks the object.
 const adoptInterval = 2 * time.Second
 
+// adopt returns the command that gives retained data to a new object. Retained data is a database
+// or KV secret that was kept when its owning object was deleted.
 func (c *command) adopt() *cobra.Command {
 	dryRun, timeout, from := false, 5*time.Minute, ""
 	adopt := &cobra.Command{
@@ -85,7 +87,11 @@ func (a adoption) String() string {
 
 func (a adoption) previousOwner() string { return a.from.Namespace + "/" + a.from.Name }
 
-func (a adoption) entry() any { return map[string]any{a.field: a.name, "from": a.from.UID, "to": a.to} }
+func (a adoption) entry() map[string]any {
+	return map[string]any{a.field: a.name, "from": a.from.UID, "to": a.to}
+}
+
+func (a adoption) sameResource(entry map[string]any) bool { return entry[a.field] == a.name }
 
 // adoptable returns the managed resources whose external resources can be handed over.
 func adoptable(o *objects.Object) []*objects.Object {
@@ -118,19 +124,20 @@ func (c *command) handOver(ctx context.Context, o *objects.Object, from string, 
 		}
 		needed = slices.DeleteFunc(needed, func(a adoption) bool { return added[a.String()] })
 		for _, a := range needed {
-			if _, err := c.updateAdoptions(ctx, a, true); err != nil {
+			if err := c.addAdoption(ctx, a); err != nil {
 				return err
 			}
 			c.printf("Allowed %s.\n", a)
 			added[a.String()] = true
 		}
-		switch {
-		case len(added) == 0:
+		if len(added) == 0 {
 			return fmt.Errorf("%s has no conflict with retained data: run kubectl terdut explain", o.Title())
-		case len(needed) == 0 && time.Now().After(deadline):
-			c.printf("\n%s", diagnosis.Explain(ctx, c.kube, o, c.Now()))
-			return exit(exitProblem)
-		case len(needed) == 0:
+		}
+		if len(needed) == 0 { // All entries exist: wait for the provider to act on them.
+			if time.Now().After(deadline) {
+				c.printf("\n%s", diagnosis.Explain(ctx, c.kube, o, c.Now()))
+				return exit(exitProblem)
+			}
 			select {
 			case <-ctx.Done():
 				return errors.New("interrupted: the provider configs still have the entries. To continue, run the command again")
@@ -152,7 +159,7 @@ func (c *command) removeAdoptions(ctx context.Context, o *objects.Object) error 
 		if err != nil {
 			return err
 		}
-		if found, err := c.updateAdoptions(ctx, a, false); err != nil {
+		if found, err := c.removeAdoption(ctx, a); err != nil {
 			return err
 		} else if found {
 			state = "is Ready with the retained data. The entries were removed from the provider configs again"
@@ -210,34 +217,47 @@ func (c *command) verifyOwnerDeleted(ctx context.Context, mg *objects.Object, a 
 		}
 	}
 	for _, o := range managed {
-		sameServer := o.Text("spec", "providerConfigRef", "name") == a.config.GetName()
-		if o.GetUID() != mg.GetUID() && sameServer && externalName(o) == a.name && o.Condition(objects.Ready).Reason != v1alpha1.ReasonConflict {
+		sameData := o.Text("spec", "providerConfigRef", "name") == a.config.GetName() && externalName(o) == a.name
+		inConflict := o.Condition(objects.Ready).Reason == v1alpha1.ReasonConflict // It wants the data, but does not manage it.
+		if o.GetUID() != mg.GetUID() && sameData && !inConflict {
 			return fmt.Errorf("%s still manages it for %s. Give the new object another name", o.Title(), a.previousOwner())
 		}
 	}
 	return nil
 }
 
-// updateAdoptions adds an adoption to its provider config, or removes it. It reports whether the
-// provider config had an entry for the same external resource and object.
-func (c *command) updateAdoptions(ctx context.Context, a adoption, add bool) (found bool, err error) {
-	err = retry.RetryOnConflict(retry.DefaultBackoff, func() error {
+// addAdoption adds an entry to the provider config. It replaces those for the same external resource.
+func (c *command) addAdoption(ctx context.Context, a adoption) error {
+	return c.updateAdoptions(ctx, a, func(entries []map[string]any) ([]map[string]any, bool) {
+		return append(slices.DeleteFunc(entries, a.sameResource), a.entry()), true
+	})
+}
+
+// removeAdoption removes the entries with the same external resource and new owner from the
+// provider config. It reports whether there were any.
+func (c *command) removeAdoption(ctx context.Context, a adoption) (found bool, err error) {
+	matches := func(entry map[string]any) bool { return a.sameResource(entry) && entry["to"] == a.to }
+	err = c.updateAdoptions(ctx, a, func(entries []map[string]any) ([]map[string]any, bool) {
+		found = found || slices.ContainsFunc(entries, matches)
+		return slices.DeleteFunc(entries, matches), found
+	})
+	return found, err
+}
+
+// updateAdoptions edits spec.adoptions of the adoption's provider config, and retries after a conflict.
+func (c *command) updateAdoptions(ctx context.Context, a adoption, edit func([]map[string]any) (edited []map[string]any, changed bool)) error {
+	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
 		config, err := a.config.Reload(ctx, c.kube)
 		if err != nil {
 			return err
 		}
-		entries := []any{}
-		for _, e := range objects.Field[[]map[string]any](config, "spec", "adoptions") {
-			if e[a.field] == a.name && (add || e["to"] == a.to) {
-				found = true
-			} else {
-				entries = append(entries, e)
-			}
-		}
-		if add {
-			entries = append(entries, a.entry())
-		} else if !found {
+		edited, changed := edit(objects.Field[[]map[string]any](config, "spec", "adoptions"))
+		if !changed {
 			return nil
+		}
+		entries := make([]any, len(edited))
+		for i, entry := range edited {
+			entries[i] = entry
 		}
 		if err := unstructured.SetNestedSlice(config.Object, entries, "spec", "adoptions"); err != nil {
 			return err
@@ -245,9 +265,9 @@ func (c *command) updateAdoptions(ctx context.Context, a adoption, add bool) (fo
 		return c.kube.Update(ctx, config.Unstructured)
 	})
 	if err != nil {
-		return false, fmt.Errorf("cannot update spec.adoptions of %s: %w", a.config.Title(), err)
+		return fmt.Errorf("cannot update spec.adoptions of %s: %w", a.config.Title(), err)
 	}
-	return found, nil
+	return nil
 }
 
 // printAdoptions prints a manifest with the entries for each provider config.
@@ -283,9 +303,10 @@ func (c *command) withFutureAdoptions(ctx context.Context, o *objects.Object, al
 	if err != nil {
 		return nil, err
 	}
-	paths := []string{config.Text("spec", "mount") + "/tenants/" + all[i].to}
+	tenantPath := config.Text("spec", "mount") + "/tenants/" + all[i].to
+	paths := []string{tenantPath}
 	for _, login := range objects.Field[v1alpha1.TenantSpec](o, "spec").Logins {
-		paths = append(paths, paths[0]+"/"+login.Name)
+		paths = append(paths, tenantPath+"/"+login.Name)
 	}
 	for _, path := range paths {
 		if !slices.ContainsFunc(o.All(openbaov1alpha1.BaoSecretKind), func(s *objects.Object) bool { return externalName(s) == path }) {

@@ -97,7 +97,7 @@ func (d *doctor) checkPackages(ctx context.Context) error {
 		d.add(failed, "Crossplane is not installed", "install Crossplane 2.4 or later, then "+reasons.Page("install.md"))
 		return nil
 	}
-	onCall, servesErr := objects.Serves(ctx, d.kube, v1alpha1.TerdutServerGroupVersionKind)
+	servesTerdutServers, servesErr := objects.Serves(ctx, d.kube, v1alpha1.TerdutServerGroupVersionKind)
 	if err := cmp.Or(err, servesErr); err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (d *doctor) checkPackages(ctx context.Context) error {
 	for _, name := range objects.PackageNames {
 		i := slices.IndexFunc(packages, func(o *objects.Object) bool { image, _ := o.Image(); return image == name })
 		if i < 0 {
-			if onCall || name != "function-terdutserver" { // Only TerdutServers need this function.
+			if servesTerdutServers || name != "function-terdutserver" { // Only TerdutServers need this function.
 				d.add(failed, "package "+name+" is not installed", "install the Configuration, see "+reasons.Page("install.md#4-the-packages"))
 			}
 			continue
@@ -168,8 +168,9 @@ func (d *doctor) applyCommand(file string) string {
 	if d.providerNamespace == defaultProviderNamespace {
 		return "kubectl apply -f package/install/" + file
 	}
-	return fmt.Sprintf("the install manifests are for Crossplane in %[1]s. If yours runs in %[2]s, replace the namespace in each: "+
-		"sed s/%[1]s/%[2]s/g package/install/%[3]s | kubectl apply -f -", defaultProviderNamespace, d.providerNamespace, file)
+	apply := fmt.Sprintf("sed s/%s/%s/g package/install/%s | kubectl apply -f -", defaultProviderNamespace, d.providerNamespace, file)
+	return fmt.Sprintf("the install manifests are for Crossplane in %s. If yours runs in %s, replace the namespace in each: %s",
+		defaultProviderNamespace, d.providerNamespace, apply)
 }
 
 // checkRBAC verifies one permission of each install manifest. It checks the provider's namespace,
@@ -259,6 +260,7 @@ func (d *doctor) checkConfigs(ctx context.Context, gvk schema.GroupVersionKind, 
 			e, _ := o.Reasons().Find(healthy.Type, healthy.Reason)
 			d.add(failed, name+" does not work: "+cmp.Or(healthy.Message, "the provider has not checked it"), cmp.Or(e.Action, "check that the provider runs"))
 		}
+		// An adoption with recreate lets the provider create lost data again instead of reporting the loss.
 		adoptions := objects.Field[[]commonv1alpha1.AdoptionTarget](o, "spec", "adoptions")
 		if slices.ContainsFunc(adoptions, func(a commonv1alpha1.AdoptionTarget) bool { return a.Recreate }) {
 			d.add(warning, name+" has an adoption with recreate: the next loss of that data is hidden", "remove the entry when its object is Ready")

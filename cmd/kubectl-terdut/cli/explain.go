@@ -51,28 +51,31 @@ func (c *command) explain() *cobra.Command {
 // explainAll explains all composite resources that are not Ready.
 func (c *command) explainAll(ctx context.Context) error {
 	var found []*objects.Object
-	var unavailable []error
+	var listErrs []error
 	var forbidden []string
 	for _, k := range objects.Composites() {
-		l, err := objects.List(ctx, c.kube, k.GroupVersionKind, client.InNamespace(c.namespace))
-		switch {
-		case kerrors.IsForbidden(err): // Many users have permissions for some kinds only.
-			unavailable, forbidden = append(unavailable, err), append(forbidden, k.Kind)
-		case meta.IsNoMatchError(err):
-			unavailable = append(unavailable, err)
-		case err != nil:
+		listed, err := objects.List(ctx, c.kube, k.GroupVersionKind, client.InNamespace(c.namespace))
+		if kerrors.IsForbidden(err) {
+			forbidden = append(forbidden, k.Kind)
+		}
+		// Many users have permissions for some kinds only, and some packages are optional.
+		if kerrors.IsForbidden(err) || meta.IsNoMatchError(err) {
+			listErrs = append(listErrs, err)
+			continue
+		}
+		if err != nil {
 			return err
 		}
-		for _, o := range slices.DeleteFunc(l, func(o *objects.Object) bool { return o.IsReady() && o.GetDeletionTimestamp() == nil }) {
-			if o, err = o.Reload(ctx, c.kube); err == nil {
+		for _, o := range slices.DeleteFunc(listed, func(o *objects.Object) bool { return o.IsReady() && o.GetDeletionTimestamp() == nil }) {
+			if o, err = o.Reload(ctx, c.kube); err == nil { // Unlike List, this reads the composed resources.
 				found = append(found, o)
 			} else if !kerrors.IsNotFound(err) {
 				return err
 			}
 		}
 	}
-	if len(unavailable) == len(objects.Composites()) {
-		return fmt.Errorf("cannot list any kind of provider-terdut: %w", unavailable[0])
+	if len(listErrs) == len(objects.Composites()) {
+		return fmt.Errorf("cannot list any kind of provider-terdut: %w", listErrs[0])
 	}
 	if len(forbidden) > 0 {
 		_, _ = fmt.Fprintf(c.ErrOut, "Not checked, because you have no permission to list them: %s\n", strings.Join(forbidden, ", "))
@@ -84,7 +87,8 @@ func (c *command) printExplanations(ctx context.Context, all ...*objects.Object)
 	explanations, texts, problem := make([]*diagnosis.Explanation, len(all)), make([]string, len(all)), false
 	for i, o := range all {
 		x := diagnosis.Explain(ctx, c.kube, o, c.Now())
-		explanations[i], texts[i], problem = x, x.String(), problem || x.Reason != ""
+		explanations[i], texts[i] = x, x.String()
+		problem = problem || x.Reason != ""
 	}
 	err := c.print(explanations, func() { c.printf("%s", cmp.Or(strings.Join(texts, "\n---\n\n"), "Everything is Ready.\n")) })
 	return cmp.Or(err, problemIf(problem))

@@ -150,16 +150,9 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 	if err := p.checkPipeline(ctx, cmp.Or(xr.Text("spec", "crossplane", "compositionRef", "name"), xr.Text("spec", "compositionRef", "name"))); err != nil {
 		return nil, err
 	}
-	observed := map[string]*objects.Object{}
-	for _, r := range xr.ResourceRefs() {
-		u, err := p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Namespace: cmp.Or(r.Namespace, xr.GetNamespace()), Name: r.Name})
-		if err != nil {
-			return nil, err
-		}
-		// As in Crossplane, resources with another controller are not composed by the composite resource.
-		if u != nil && metav1.IsControlledBy(u, xr) {
-			observed[u.GetAnnotations()[annotationResourceName]] = u
-		}
+	observed, err := p.observe(ctx, xr)
+	if err != nil {
+		return nil, err
 	}
 	rsp, err := p.call(ctx, p.functions[gvk], xr, observed)
 	if err != nil {
@@ -172,7 +165,7 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 			return []change{c}, nil
 		}
 	}
-	changes, err := p.composed(rsp, owner, observed)
+	changes, err := p.composedChanges(rsp, owner, observed)
 	if err != nil || len(changes) > 0 {
 		// Skip the status: it differs only until the composed resources are ready again.
 		return changes, err
@@ -186,6 +179,22 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 		return nil, err
 	}
 	return []change{changeOf(subject, owner, "Update", fields...)}, nil
+}
+
+// observe returns the composed resources of a composite resource, by their name in the function.
+func (p *previewer) observe(ctx context.Context, xr *objects.Object) (map[string]*objects.Object, error) {
+	observed := map[string]*objects.Object{}
+	for _, r := range xr.ResourceRefs() {
+		u, err := p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Namespace: cmp.Or(r.Namespace, xr.GetNamespace()), Name: r.Name})
+		if err != nil {
+			return nil, err
+		}
+		// As in Crossplane, resources with another controller are not composed by the composite resource.
+		if u != nil && metav1.IsControlledBy(u, xr) {
+			observed[u.GetAnnotations()[annotationResourceName]] = u
+		}
+	}
+	return observed, nil
 }
 
 // checkPipeline returns an error if a Composition calls other functions too. They can change the
@@ -253,8 +262,8 @@ func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer
 // annotationResourceName has the name of a composed resource in the result of the function.
 const annotationResourceName = "crossplane.io/composition-resource-name"
 
-// composed returns the changes of composed resources.
-func (p *previewer) composed(rsp *fnv1.RunFunctionResponse, owner string, observed map[string]*objects.Object) ([]change, error) {
+// composedChanges returns the changes of composed resources.
+func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner string, observed map[string]*objects.Object) ([]change, error) {
 	var out []change
 	desired := rsp.GetDesired().GetResources()
 	for _, name := range slices.Sorted(maps.Keys(observed)) {

@@ -57,7 +57,8 @@ func (m *merger) apply(live, want *objects.Object, manager, subresource string) 
 	if err != nil {
 		return nil, fmt.Errorf("cannot compare %s: %w", live.Title(), err)
 	}
-	result, err := fieldManager.Apply(live.DeepCopy(), want.DeepCopy(), manager, true)
+	const force = true // Crossplane takes over the fields of other managers.
+	result, err := fieldManager.Apply(live.DeepCopy(), want.DeepCopy(), manager, force)
 	after, ok := result.(*unstructured.Unstructured)
 	if err != nil || !ok {
 		return nil, fmt.Errorf("cannot compare %s: %w", live.Title(), err)
@@ -80,7 +81,8 @@ func (m *merger) version(gv schema.GroupVersion) (apiVersion, error) {
 		return apiVersion{}, fmt.Errorf("cannot read the schema of %s: %w", gv, err)
 	}
 	v := apiVersion{schemas: document.Components.Schemas}
-	if v.TypeConverter, err = managedfields.NewTypeConverter(v.schemas, true); err != nil {
+	const preserveUnknownFields = true
+	if v.TypeConverter, err = managedfields.NewTypeConverter(v.schemas, preserveUnknownFields); err != nil {
 		return apiVersion{}, fmt.Errorf("cannot read the schema of %s: %w", gv, err)
 	}
 	m.versions[gv] = v
@@ -92,7 +94,8 @@ func (v apiVersion) schemaOf(gvk schema.GroupVersionKind) *spec.Schema {
 	for _, s := range v.schemas {
 		kinds, _ := s.Extensions["x-kubernetes-group-version-kind"].([]any)
 		for _, k := range kinds {
-			if m, ok := k.(map[string]any); ok && m["group"] == gvk.Group && m["version"] == gvk.Version && m["kind"] == gvk.Kind {
+			m, _ := k.(map[string]any)
+			if m["group"] == gvk.Group && m["version"] == gvk.Version && m["kind"] == gvk.Kind {
 				return s
 			}
 		}
@@ -200,41 +203,42 @@ func differences(field string, from, to any) []fieldChange {
 	if equality.Semantic.DeepEqual(from, to) || sameQuantity(field, from, to) {
 		return nil
 	}
-	a, b, ok := children(from, to)
+	before, after, ok := children(from, to)
 	if !ok {
 		return []fieldChange{newFieldChange(field, from, to)}
 	}
-	all := maps.Clone(a)
-	maps.Copy(all, b)
+	all := maps.Clone(before)
+	maps.Copy(all, after)
 	var out []fieldChange
 	for _, child := range slices.Sorted(maps.Keys(all)) {
-		out = append(out, differences(field+child, a[child], b[child])...)
+		out = append(out, differences(field+child, before[child], after[child])...)
 	}
 	return out
 }
 
 // children returns the children of two objects or two lists, by their path. It returns false for other
 // values, and for lists whose items cannot be compared one by one.
-func children(from, to any) (a, b map[string]any, ok bool) {
-	if from, ok := from.(map[string]any); ok {
-		to, ok := to.(map[string]any)
-		return fields(from), fields(to), ok
+func children(from, to any) (before, after map[string]any, ok bool) {
+	if fromObject, fromIsObject := from.(map[string]any); fromIsObject {
+		toObject, toIsObject := to.(map[string]any)
+		return fields(fromObject), fields(toObject), toIsObject
 	}
 	fromList, fromIsList := from.([]any)
 	toList, toIsList := to.([]any)
 	if !fromIsList || !toIsList {
 		return nil, nil, false
 	}
+	// Pair the items by a field that identifies them, or else by their index.
 	for _, key := range []string{"name", "type", "key"} {
-		a, fromUnique := items(fromList, key)
-		b, toUnique := items(toList, key)
+		before, fromUnique := items(fromList, key)
+		after, toUnique := items(toList, key)
 		if fromUnique && toUnique {
-			return a, b, true
+			return before, after, true
 		}
 	}
-	a, _ = items(fromList, "")
-	b, _ = items(toList, "")
-	return a, b, len(fromList) == len(toList)
+	before, _ = items(fromList, "")
+	after, _ = items(toList, "")
+	return before, after, len(fromList) == len(toList)
 }
 
 // fields returns the fields of an object by path segment: ".name" or "[example.com/name]".

@@ -18,7 +18,7 @@ import (
 )
 
 func (c *command) purge() *cobra.Command {
-	f, confirmed := &retained.Finder{Out: c.Out, ErrOut: c.ErrOut}, ""
+	finder, confirmation := &retained.Finder{Out: c.Out, ErrOut: c.ErrOut}, ""
 	purge := &cobra.Command{
 		Use:   "purge OWNER|NAME",
 		Short: "Delete what a deleted object left behind, after a confirmation",
@@ -28,15 +28,17 @@ func (c *command) purge() *cobra.Command {
 			"data that the provider has not marked as retained, or a database with open sessions.\n\n" + loginHelp,
 		Example: "  kubectl terdut purge shop/orders",
 		Args:    cobra.ExactArgs(1),
-		RunE:    c.connected(func(ctx context.Context, args []string) error { return c.runPurge(ctx, f, args[0], confirmed) }),
+		RunE:    c.connected(func(ctx context.Context, args []string) error { return c.runPurge(ctx, finder, args[0], confirmation) }),
 	}
-	purge.Flags().StringVar(&confirmed, "confirm", "", "The argument again, instead of typing it. For scripts.")
-	return addFinderFlags(purge, f)
+	purge.Flags().StringVar(&confirmation, "confirm", "", "The argument again, instead of typing it. For scripts.")
+	return addFinderFlags(purge, finder)
 }
 
-func (c *command) runPurge(ctx context.Context, f *retained.Finder, name, confirmed string) error {
-	f.Kube = c.kube
-	all, err := f.List(ctx)
+// runPurge deletes retained data: databases, roles, KV secrets and keys that were kept when their
+// owning object was deleted. name is that of one item, or NAMESPACE/NAME of the owner.
+func (c *command) runPurge(ctx context.Context, finder *retained.Finder, name, confirmation string) error {
+	finder.Kube = c.kube
+	all, err := finder.List(ctx)
 	all = slices.DeleteFunc(all, func(item retained.Item) bool { return item.Owner != name && item.Name != name })
 	if err != nil || len(all) == 0 {
 		return cmp.Or(err, fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", name))
@@ -50,7 +52,34 @@ func (c *command) runPurge(ctx context.Context, f *retained.Finder, name, confir
 		}
 		owners[item.Owner] = true
 	}
-	for _, owner := range slices.Sorted(maps.Keys(owners)) {
+	if err := c.warnIfRecreated(ctx, slices.Sorted(maps.Keys(owners))); err != nil {
+		return err
+	}
+	if confirmation == "" {
+		c.printf("\nThis deletes the data above permanently. Type %s to confirm: ", name)
+		confirmation = c.readLine(ctx)
+	}
+	if confirmation != name {
+		return errors.New("not confirmed, nothing was deleted")
+	}
+	incomplete := finder.Incomplete && owners[name] // A server that was skipped may have more data of this owner.
+	for _, item := range all {
+		roleKept, err := item.Remove(ctx)
+		if err != nil {
+			return fmt.Errorf("cannot delete %s: %w", item, err)
+		}
+		incomplete = incomplete || roleKept
+		// A role that is needed elsewhere stays. Its database is deleted anyway.
+		if itemKept := roleKept && item.Kind == retained.KindRole; !itemKept {
+			c.printf("Deleted %s.\n", item)
+		}
+	}
+	return problemIf(incomplete)
+}
+
+// warnIfRecreated prints the objects that have the namespace and name of a deleted owner.
+func (c *command) warnIfRecreated(ctx context.Context, owners []string) error {
+	for _, owner := range owners {
 		namespace, ownerName, _ := strings.Cut(owner, "/")
 		recreated, err := objects.CompositesNamed(ctx, c.kube, namespace, ownerName)
 		if err != nil {
@@ -60,25 +89,7 @@ func (c *command) runPurge(ctx context.Context, f *retained.Finder, name, confir
 			c.printf("\n%s exists again, and may need this data.\n", o.Title())
 		}
 	}
-	if confirmed == "" {
-		c.printf("\nThis deletes the data above permanently. Type %s to confirm: ", name)
-		confirmed = c.readLine(ctx)
-	}
-	if confirmed != name {
-		return errors.New("not confirmed, nothing was deleted")
-	}
-	incomplete := f.Incomplete && owners[name] // A server that was skipped may have more data of this owner.
-	for _, item := range all {
-		roleKept, err := item.Remove(ctx)
-		if err != nil {
-			return fmt.Errorf("cannot delete %s: %w", item, err)
-		}
-		incomplete = incomplete || roleKept
-		if !roleKept || item.Kind != retained.KindRole {
-			c.printf("Deleted %s.\n", item)
-		}
-	}
-	return problemIf(incomplete)
+	return nil
 }
 
 // readLine returns a line of the input. It is empty without input, and after Ctrl-C.

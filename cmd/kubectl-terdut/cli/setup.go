@@ -129,22 +129,15 @@ func (s *setup) setAddresses(context.Context) error {
 	if s.postgresPort != 0 {
 		s.addressFlags["port"] = s.postgresPort
 	}
-	for _, a := range []struct {
-		value                 *string
-		field, variable, flag string
-	}{{&s.postgresHost, "host", "PGHOST", "postgres-host"}, {&s.openbaoURL, "address", "BAO_ADDR", "openbao-address"}} {
-		if *a.value != "" {
-			s.addressFlags[a.field] = *a.value
-			continue
-		}
-		*a.value = os.Getenv(a.variable)
-		host := *a.value
-		if u, err := url.Parse(host); err == nil && u.Host != "" {
-			host = u.Hostname()
-		}
-		if ip := net.ParseIP(host); host == "localhost" || strings.HasPrefix(host, "/") || ip != nil && ip.IsLoopback() {
-			return fmt.Errorf("the cluster cannot use the address in %s: set --%s", a.variable, a.flag)
-		}
+	if s.postgresHost != "" {
+		s.addressFlags["host"] = s.postgresHost
+	} else if s.postgresHost = os.Getenv("PGHOST"); isLocal(s.postgresHost) {
+		return errors.New("the cluster cannot use the address in PGHOST: set --postgres-host")
+	}
+	if s.openbaoURL != "" {
+		s.addressFlags["address"] = s.openbaoURL
+	} else if s.openbaoURL = os.Getenv("BAO_ADDR"); isLocal(s.openbaoURL) {
+		return errors.New("the cluster cannot use the address in BAO_ADDR: set --openbao-address")
 	}
 	// With PGHOSTADDR, PGPORT is often the local end of a port-forward.
 	if s.addressFlags["host"] == nil && s.postgresPort == 0 && os.Getenv("PGHOSTADDR") == "" {
@@ -154,23 +147,38 @@ func (s *setup) setAddresses(context.Context) error {
 	return nil
 }
 
-// ensure creates something unless it exists. A dry run only reports it.
-func (s *setup) ensure(exists bool, what string, create func() error) error {
-	switch {
-	case exists:
-	case s.dryRun:
-		s.printf("# missing: %s\n", what)
-	default:
-		if err := create(); err != nil {
-			return fmt.Errorf("cannot create %s: %w", what, err)
-		}
-		s.printf("Created %s.\n", what)
+// isLocal reports whether a host or URL is a loopback address or a Unix socket.
+func isLocal(address string) bool {
+	host := address
+	if u, err := url.Parse(address); err == nil && u.Host != "" {
+		host = u.Hostname()
 	}
+	return host == "localhost" || strings.HasPrefix(host, "/") || net.ParseIP(host).IsLoopback()
+}
+
+// ensure creates something unless it exists.
+func (s *setup) ensure(exists bool, what string, write func() error) error {
+	if exists {
+		return nil
+	}
+	return s.create(what, write)
+}
+
+// create calls write and prints what it created. A dry run only prints what is missing.
+func (s *setup) create(what string, write func() error) error {
+	if s.dryRun {
+		s.printf("# missing: %s\n", what)
+		return nil
+	}
+	if err := write(); err != nil {
+		return fmt.Errorf("cannot create %s: %w", what, err)
+	}
+	s.printf("Created %s.\n", what)
 	return nil
 }
 
-// preparePostgreSQL creates the management role. The Secret with its password exists first, so that
-// an interruption loses no password.
+// preparePostgreSQL creates the management role, with which the provider logs in. The Secret with
+// its password is created first, so that an interruption loses no password.
 func (s *setup) preparePostgreSQL(ctx context.Context) error {
 	username, err := s.secretValue(ctx, secretPostgres, "username")
 	if err != nil {
@@ -200,11 +208,11 @@ func (s *setup) preparePostgreSQL(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	switch {
-	case exists && password == "":
+	if exists && password == "" {
 		return fmt.Errorf("the role %q exists, but its password is not in Secret %s/%s. Another cluster may use it, so setup does not change it: "+
 			"create the Secret with the keys username and password, or drop the role", managementRole, s.providerNamespace, secretPostgres)
-	case password == "":
+	}
+	if password == "" {
 		password = rand.Text()
 		if err := s.createSecret(ctx, secretPostgres, map[string][]byte{"username": []byte(managementRole), "password": []byte(password)}); err != nil {
 			return err
@@ -330,7 +338,7 @@ func (s *setup) secretValue(ctx context.Context, name, key string) (string, erro
 }
 
 func (s *setup) createSecret(ctx context.Context, name string, data map[string][]byte) error {
-	return s.ensure(false, fmt.Sprintf("Secret %s/%s", s.providerNamespace, name), func() error {
+	return s.create(fmt.Sprintf("Secret %s/%s", s.providerNamespace, name), func() error {
 		return s.kube.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.providerNamespace, Name: name}, Data: data})
 	})
 }
@@ -385,7 +393,7 @@ func (s *setup) ensureConfig(ctx context.Context, gvk schema.GroupVersionKind, s
 	if s.dryRun {
 		return s.printManifest(u)
 	}
-	return s.ensure(false, "ClusterProviderConfig default of "+gvk.Group, func() error { return s.kube.Create(ctx, u) })
+	return s.create("ClusterProviderConfig default of "+gvk.Group, func() error { return s.kube.Create(ctx, u) })
 }
 
 // checkAddresses returns an error if a ClusterProviderConfig has another address than the flags. Then
@@ -416,17 +424,19 @@ func (s *setup) waitForPackages(ctx context.Context) error {
 	var missing schema.GroupVersionKind
 	announced := false
 	err := s.poll(ctx, func() (bool, error) {
-		for _, missing = range []schema.GroupVersionKind{
+		for _, gvk := range []schema.GroupVersionKind{
 			objects.PostgreSQLConfig, objects.OpenBaoConfig,
 			postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind, v1alpha1.TenantGroupVersionKind,
 		} {
-			if served, err := objects.Serves(ctx, s.kube, missing); err != nil {
+			missing = gvk // After a timeout, the last kind that was checked is the missing one.
+			if served, err := objects.Serves(ctx, s.kube, gvk); err != nil {
 				return false, err
 			} else if served {
 				continue
 			}
 			packages, err := objects.Packages(ctx, s.kube)
-			if err == nil && len(packages) == 0 || meta.IsNoMatchError(err) {
+			noPackages, noCrossplane := err == nil && len(packages) == 0, meta.IsNoMatchError(err)
+			if noPackages || noCrossplane { // Waiting would not help.
 				err = fmt.Errorf("the cluster does not know the kind %s: install the packages first, see %s", missing.Kind, reasons.Page("install.md#4-the-packages"))
 			}
 			if err == nil && !announced {

@@ -110,7 +110,7 @@ func newShell(ctx context.Context, p *product.Product) (*shell, error) {
 	if err != nil {
 		return nil, err
 	}
-	server, err := postgres.Binaries(ctx, 0)
+	postgresBin, err := postgres.Binaries(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -119,13 +119,14 @@ func newShell(ctx context.Context, p *product.Product) (*shell, error) {
 		return nil, fmt.Errorf("cannot create folder: %w", err)
 	}
 	bin, ca := filepath.Join(dir, "bin"), filepath.Join(dir, "ca.crt")
-	return &shell{dir: dir, environment: append(os.Environ(),
-			"PATH="+strings.Join([]string{bin, server, os.Getenv("PATH")}, string(filepath.ListSeparator)),
-			"KUBECONFIG="+p.Plane.Kubeconfig, "PGSSLROOTCERT="+ca, "PSQL_PAGER=",
-		)}, errors.Join(
-			os.Mkdir(bin, 0o755), os.Symlink(kubectl, filepath.Join(bin, "kubectl")), os.Symlink(plugin, filepath.Join(bin, "kubectl-terdut")),
-			os.WriteFile(ca, p.Plane.Postgres.CABundle, 0o600), os.WriteFile(filepath.Join(dir, "tenant.yaml"), []byte(manifest), 0o600),
-		)
+	environment := append(os.Environ(),
+		"PATH="+strings.Join([]string{bin, postgresBin, os.Getenv("PATH")}, string(filepath.ListSeparator)),
+		"KUBECONFIG="+p.Plane.Kubeconfig, "PGSSLROOTCERT="+ca, "PSQL_PAGER=",
+	)
+	return &shell{dir: dir, environment: environment}, errors.Join(
+		os.Mkdir(bin, 0o755), os.Symlink(kubectl, filepath.Join(bin, "kubectl")), os.Symlink(plugin, filepath.Join(bin, "kubectl-terdut")),
+		os.WriteFile(ca, p.Plane.Postgres.CABundle, 0o600), os.WriteFile(filepath.Join(dir, "tenant.yaml"), []byte(manifest), 0o600),
+	)
 }
 
 func (s *shell) run(ctx context.Context, command string) (step, error) {

@@ -69,12 +69,12 @@ text { font: 14px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 func render(steps []step) []byte {
 	var lines []line
 	now := 0.5
-	add := func(text, class string, typed bool) {
+	add := func(text, class string) {
 		for _, part := range wrap(text) {
 			n := len([]rune(part))
 			l := line{Text: html.EscapeString(part), Class: class, Top: margin + len(lines)*lineHeight, Width: float64(n) * charWidth, At: now, Chars: n}
 			l.Y = l.Top + lineHeight - 5
-			if typed {
+			if class == "command" { // Commands are typed, and output appears at once.
 				l.Takes = float64(n) * perChar
 				now += l.Takes
 			}
@@ -82,11 +82,11 @@ func render(steps []step) []byte {
 		}
 	}
 	for _, s := range steps {
-		add("$ "+s.command, "command", true)
+		add("$ "+s.command, "command")
 		now += afterCommand + min(s.took.Seconds(), longestWait)
 		if output := strings.TrimRight(s.output, "\n"); output != "" {
 			for text := range strings.SplitSeq(output, "\n") {
-				add(strings.TrimRight(text, " "), "output", false)
+				add(strings.TrimRight(text, " "), "output")
 			}
 			now += afterOutput
 		}

@@ -64,7 +64,7 @@ func (c *cli) run(ctx context.Context) error {
 		fmt.Println("Everything is stopped.")
 	}()
 
-	if err := c.use(ctx, p, start); err != nil {
+	if err := c.demonstrate(ctx, p, start); err != nil {
 		if ctx.Err() == nil { // Otherwise the user interrupted it.
 			err = p.Plane.Failed(err)
 		}
@@ -76,9 +76,9 @@ func (c *cli) run(ctx context.Context) error {
 	return nil
 }
 
-// use applies the examples and prints what the user can do with them.
-func (c *cli) use(ctx context.Context, p *product.Product, start time.Time) error {
-	ready, err := c.examples(ctx, p)
+// demonstrate applies the examples and prints what the user can do with them.
+func (c *cli) demonstrate(ctx context.Context, p *product.Product, start time.Time) error {
+	ready, err := c.applyExamples(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -88,11 +88,11 @@ func (c *cli) use(ctx context.Context, p *product.Product, start time.Time) erro
 	if err != nil {
 		return err
 	}
-	return summary(ctx, p, ready, kubectl[toolchain.Kubectl], took)
+	return printSummary(ctx, p, ready, kubectl[toolchain.Kubectl], took)
 }
 
-// examples applies the examples in order and returns the last object of each kind.
-func (c *cli) examples(ctx context.Context, p *product.Product) (map[string]*object, error) {
+// applyExamples applies the examples in order and returns the last object of each kind.
+func (c *cli) applyExamples(ctx context.Context, p *product.Product) (map[string]*object, error) {
 	ready := map[string]*object{}
 	for _, step := range []struct {
 		files []string
@@ -125,7 +125,8 @@ func (c *cli) examples(ctx context.Context, p *product.Product) (map[string]*obj
 	return ready, nil
 }
 
-func summary(ctx context.Context, p *product.Product, ready map[string]*object, kubectl string, took time.Duration) error {
+// printSummary prints commands to try, and writes the CA file that they need.
+func printSummary(ctx context.Context, p *product.Product, ready map[string]*object, kubectl string, took time.Duration) error {
 	db, server := ready[tenant.gvk.Kind], ready[terdutServer.gvk.Kind]
 	// The status can follow a moment after its conditions.
 	if err := p.WaitFor(ctx, "the status of the TerdutServer", func(ctx context.Context) error {
@@ -140,40 +141,48 @@ func summary(ctx context.Context, p *product.Product, ready map[string]*object, 
 	if err := os.WriteFile(ca, p.Plane.Postgres.CABundle, 0o600); err != nil {
 		return fmt.Errorf("cannot write CA bundle: %w", err)
 	}
-	fmt.Printf(`
-Tenant, SecretContract and TerdutServer are Ready, %.0f seconds after the start.
+	values := map[string]string{
+		"seconds": fmt.Sprintf("%.0f", took.Seconds()), "kubeconfig": p.Plane.Kubeconfig, "ca": ca, "kubectl": kubectl, "logs": p.Plane.Logs,
+		"tenantNamespace": tenant.namespace, "tenant": tenant.name, "secret": db.status("secretRef", "name"),
+		"serverNamespace": terdutServer.namespace, "server": terdutServer.name, "contractNamespace": secretContract.namespace,
 
-Try these commands:
-  export KUBECONFIG=%s
-  export PGSSLROOTCERT=%s
-  alias kubectl=%s
-  kubectl get managed,tenants,secretcontracts,terdutservers,terdutteams,externalsecrets -A
-  kubectl -n %s describe tenant %s
-  kubectl -n %s describe terdutserver %s
-  go run ./cmd/kubectl-terdut explain -n %s tenant/%s
-
-List three contracts. Two are satisfied, one of them with a generated Secret, and one is violated:
-  kubectl -n %s get secretcontracts
-
-Log in to the database with the Secret of the application (this does not print the password):
-  psql "$(kubectl -n %s get secret %s -o go-template='{{.data.uri | base64decode}}')"
-
-`, took.Seconds(), p.Plane.Kubeconfig, ca, kubectl, tenant.namespace, tenant.name, terdutServer.namespace, terdutServer.name,
-		tenant.namespace, tenant.name, secretContract.namespace, tenant.namespace, db.status("secretRef", "name"))
-	fmt.Printf(`List the teams on the on-call server, through the proxy (this does not print the provider's key):
-  %s
-
-Show the webhook URLs for the alerts of each team:
-  %s
-  %s
-
-Give the database of the on-call server a new password, and watch the server restart for it:
-  kubectl -n %s patch tenant %s --type=merge -p '{"spec":{"rotation":{"trigger":"first"}}}'
-  kubectl -n %s get pods --watch
-
-Logs are in %s. Ctrl-C stops everything.
-`, p.ListTeams(server.status("credentialsSecretRef", "name"), server.status("endpoint")),
-		product.ShowWebhook(terdutServer.namespace, "platform-webhook"), product.ShowWebhook(terdutTeam.namespace, "shop-webhook"),
-		terdutServer.namespace, terdutServer.name, terdutServer.namespace, p.Plane.Logs)
+		"listTeams":           p.ListTeams(server.status("credentialsSecretRef", "name"), server.status("endpoint")),
+		"showPlatformWebhook": product.ShowWebhook(terdutServer.namespace, "platform-webhook"),
+		"showShopWebhook":     product.ShowWebhook(terdutTeam.namespace, "shop-webhook"),
+	}
+	fmt.Print(os.Expand(summary, func(name string) string { return values[name] }))
 	return ctx.Err()
 }
+
+// summary is the text of printSummary, which replaces each ${name}.
+const summary = `
+Tenant, SecretContract and TerdutServer are Ready, ${seconds} seconds after the start.
+
+Try these commands:
+  export KUBECONFIG=${kubeconfig}
+  export PGSSLROOTCERT=${ca}
+  alias kubectl=${kubectl}
+  kubectl get managed,tenants,secretcontracts,terdutservers,terdutteams,externalsecrets -A
+  kubectl -n ${tenantNamespace} describe tenant ${tenant}
+  kubectl -n ${serverNamespace} describe terdutserver ${server}
+  go run ./cmd/kubectl-terdut explain -n ${tenantNamespace} tenant/${tenant}
+
+List three contracts. Two are satisfied, one of them with a generated Secret, and one is violated:
+  kubectl -n ${contractNamespace} get secretcontracts
+
+Log in to the database with the Secret of the application (this does not print the password):
+  psql "$(kubectl -n ${tenantNamespace} get secret ${secret} -o go-template='{{.data.uri | base64decode}}')"
+
+List the teams on the on-call server, through the proxy (this does not print the provider's key):
+  ${listTeams}
+
+Show the webhook URLs for the alerts of each team:
+  ${showPlatformWebhook}
+  ${showShopWebhook}
+
+Give the database of the on-call server a new password, and watch the server restart for it:
+  kubectl -n ${serverNamespace} patch tenant ${server} --type=merge -p '{"spec":{"rotation":{"trigger":"first"}}}'
+  kubectl -n ${serverNamespace} get pods --watch
+
+Logs are in ${logs}. Ctrl-C stops everything.
+`

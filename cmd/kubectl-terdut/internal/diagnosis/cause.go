@@ -47,18 +47,7 @@ func rootCause(o *objects.Object) problem {
 	if own.Type == objects.Synced && o.IsComposite() {
 		return own
 	}
-	// A resource that is in use only waits for the deletion of another one, so it comes last.
-	var causes, inUse []problem
-	for _, composed := range o.Composed {
-		switch p := rootCause(composed); {
-		case composed.IsReady() && composed.GetDeletionTimestamp() == nil, p.waits(): // Not a cause.
-		case p.Reason == string(postgresqlv1alpha1.ReasonInUse):
-			inUse = append(inUse, p)
-		default:
-			causes = append(causes, p)
-		}
-	}
-	causes = append(causes, inUse...)
+	causes := composedCauses(o)
 	// The condition of a composite resource is often a copy. Find its source, best match first.
 	for _, isSource := range []func(problem) bool{
 		func(p problem) bool { return p.Reason == own.Reason && p.Message == own.Message },
@@ -72,6 +61,24 @@ func rootCause(o *objects.Object) problem {
 	return own
 }
 
+// composedCauses returns the problems of the composed resources, except steps that only wait. A
+// resource that is in use waits for the deletion of another one, so it comes last.
+func composedCauses(o *objects.Object) []problem {
+	var causes, inUse []problem
+	for _, composed := range o.Composed {
+		p := rootCause(composed)
+		if healthy := composed.IsReady() && composed.GetDeletionTimestamp() == nil; healthy || p.waits() {
+			continue
+		}
+		if p.Reason == string(postgresqlv1alpha1.ReasonInUse) {
+			inUse = append(inUse, p)
+		} else {
+			causes = append(causes, p)
+		}
+	}
+	return append(causes, inUse...)
+}
+
 // ownProblem returns the condition of the object itself that explains best why it is not Ready.
 func ownProblem(o *objects.Object) problem {
 	conditions := append([]metav1.Condition{o.Condition(objects.Ready), o.Condition(objects.Synced)}, o.Conditions()...)
@@ -83,7 +90,7 @@ func ownProblem(o *objects.Object) problem {
 			conditions = append(conditions, o.Condition(t))
 		}
 	}
-	found := problem{object: o}
+	firstWaiting := problem{object: o}
 	for _, c := range conditions {
 		if c.Type == "" || c.Status == metav1.ConditionTrue {
 			continue
@@ -92,11 +99,11 @@ func ownProblem(o *objects.Object) problem {
 		if !p.waits() {
 			return p
 		}
-		if found.Type == "" {
-			found = p
+		if firstWaiting.Type == "" {
+			firstWaiting = p
 		}
 	}
-	return found
+	return firstWaiting
 }
 
 // specific returns the condition that a summary such as Available repeats, or the condition itself.

@@ -69,6 +69,7 @@ func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now tim
 	if x.Since = since(o, p); x.Since != nil {
 		x.age = now.Sub(x.Since.Time)
 	}
+	// An unhealthy provider config is the deeper cause. So is an unhealthy package, if a step is stuck.
 	if p = p.ofConfig(ctx, kube); p.waits() && x.age > gracePeriod {
 		p = p.ofPackages(ctx, kube)
 	}
@@ -82,9 +83,12 @@ func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now tim
 
 // warning returns a condition that needs attention although the object is Ready.
 func warning(o *objects.Object) (problem, bool) {
+	if !o.IsComposite() {
+		return problem{}, false
+	}
 	for _, t := range []string{v1alpha1.TypeDatabaseCredentialCurrent, v1alpha1.TypeAccessReady, v1alpha1.TypeLoginsReady,
 		string(secretsv1alpha1.TypeWorkloadsCurrent)} {
-		if p := (problem{o, o.Condition(t)}); o.IsComposite() && p.Type != "" && p.Status != metav1.ConditionTrue && !p.waits() {
+		if p := (problem{o, o.Condition(t)}); p.Type != "" && p.Status != metav1.ConditionTrue && !p.waits() {
 			return p, true
 		}
 	}
@@ -112,33 +116,34 @@ func since(o *objects.Object, p problem) *metav1.Time {
 // advise sets what the problem means and what to do, from the catalogue of reasons.
 func (x *Explanation) advise(p problem) {
 	table := p.object.Reasons()
-	e, ok := table.Find(p.specific().Type, p.Reason)
+	advice, ok := table.Find(p.specific().Type, p.Reason)
 	if !ok { // The object is of another product, such as a Deployment.
 		table = x.object.Reasons()
-		e, _ = table.Find(ownProblem(x.object).specific().Type, p.Reason)
+		advice, _ = table.Find(ownProblem(x.object).specific().Type, p.Reason)
 	}
 	if p.Reason == "" {
-		e = reasons.Entry{
+		advice = reasons.Entry{
 			Meaning: "Crossplane has not processed it yet", Action: "check that Crossplane and the functions run", Command: "kubectl get providers.pkg,functions.pkg",
 		}
 	}
-	x.URL = reasons.Page(cmp.Or(e.Link, "reference/reasons.md#"+table.Anchor()))
+	x.URL = reasons.Page(cmp.Or(advice.Link, "reference/reasons.md#"+table.Anchor()))
+	inProgress := p.waits() && !x.deleting
 	switch {
-	case x.deleting || !p.waits(): // Keep the catalogue's advice.
-	case x.age > gracePeriod:
+	case inProgress && x.age > gracePeriod: // The step is stuck.
 		x.URL = reasons.Page("troubleshooting.md#everything-waits")
-	default:
-		e.Meaning, e.Action, x.URL = "a step is still in progress", "wait. This usually takes less than a minute", ""
-		e.Command, p.object = "kubectl -n NAMESPACE wait --for=condition=Ready --timeout=5m KIND/NAME", x.object
+	case inProgress:
+		advice.Meaning, advice.Action, x.URL = "a step is still in progress", "wait. This usually takes less than a minute", ""
+		advice.Command, p.object = "kubectl -n NAMESPACE wait --for=condition=Ready --timeout=5m KIND/NAME", x.object
 	}
-	x.Meaning, x.Action = strings.ReplaceAll(e.Meaning, "`", ""), strings.ReplaceAll(e.Action, "`", "")
-	x.Command = expand(cmp.Or(e.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
+	x.Meaning, x.Action = strings.ReplaceAll(advice.Meaning, "`", ""), strings.ReplaceAll(advice.Action, "`", "")
+	x.Command = expand(cmp.Or(advice.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
 }
 
 // placeholder matches the words of a command that stand for a name.
 var placeholder = regexp.MustCompile(`\b[A-Z]{4,}\b`)
 
-// expand replaces the placeholders in a command. Those without a value stay.
+// expand replaces the placeholders in a command. root is the explained object, and o reports the
+// problem. A kind such as PGDATABASE stands for that resource's name. Unknown words stay.
 func expand(command string, root, o *objects.Object) string {
 	if o.GetNamespace() == "" {
 		command = strings.Replace(command, " -n NAMESPACE", "", 1)

@@ -24,29 +24,29 @@ import (
 func (f *Finder) postgres(ctx context.Context) (*postgresql.Instance, error) {
 	user, password := os.Getenv("PGUSER"), os.Getenv("PGPASSWORD")
 	if user == "" || password == "" {
-		f.skip("Databases are not checked: set PGUSER and PGPASSWORD to the login of an administrator.")
+		f.markIncomplete("Databases are not checked: set PGUSER and PGPASSWORD to the login of an administrator.")
 		return nil, nil
 	}
 	config, err := objects.Get(ctx, f.Kube, objects.PostgreSQLConfig, "", f.Config)
 	if err != nil {
 		return nil, err
 	}
-	s := objects.Field[postgresqlv1alpha1.ClusterProviderConfig](config).Spec
-	port, err := strconv.Atoi(cmp.Or(os.Getenv("PGPORT"), strconv.Itoa(int(s.Port))))
+	spec := objects.Field[postgresqlv1alpha1.ClusterProviderConfig](config).Spec
+	port, err := strconv.Atoi(cmp.Or(os.Getenv("PGPORT"), strconv.Itoa(int(spec.Port))))
 	if err != nil {
 		return nil, fmt.Errorf("PGPORT is not a number: %w", err)
 	}
-	ca, err := f.caBundle(ctx, "PGSSLROOTCERT", s.CABundle, s.CABundleRef)
+	ca, err := f.caBundle(ctx, "PGSSLROOTCERT", spec.CABundle, spec.CABundleRef)
 	if err != nil {
 		return nil, err
 	}
-	address := ptr.Deref(s.HostAddr, "")
+	address := ptr.Deref(spec.HostAddr, "")
 	if os.Getenv("PGHOST") != "" {
-		address = ""
+		address = "" // The config's IP address belongs to its own host, not to PGHOST.
 	}
 	return postgresql.New(postgresql.Config{
-		Host: cmp.Or(os.Getenv("PGHOST"), s.Host), HostAddr: cmp.Or(os.Getenv("PGHOSTADDR"), address), Port: port,
-		Database: s.Database, RegistryDatabase: s.RegistryDatabase, SSLMode: cmp.Or(os.Getenv("PGSSLMODE"), string(s.SSLMode)), CABundle: ca,
+		Host: cmp.Or(os.Getenv("PGHOST"), spec.Host), HostAddr: cmp.Or(os.Getenv("PGHOSTADDR"), address), Port: port,
+		Database: spec.Database, RegistryDatabase: spec.RegistryDatabase, SSLMode: cmp.Or(os.Getenv("PGSSLMODE"), string(spec.SSLMode)), CABundle: ca,
 		Username: user, Password: password, ApplicationName: "kubectl-terdut",
 	})
 }
@@ -56,23 +56,23 @@ func (f *Finder) postgres(ctx context.Context) (*postgresql.Instance, error) {
 func (f *Finder) openbao(ctx context.Context) (*openbao.Client, string, error) {
 	token := os.Getenv("BAO_TOKEN")
 	if token == "" {
-		f.skip("KV secrets are not checked: set BAO_TOKEN to the token of an administrator.")
+		f.markIncomplete("KV secrets are not checked: set BAO_TOKEN to the token of an administrator.")
 		return nil, "", nil
 	}
 	config, err := objects.Get(ctx, f.Kube, objects.OpenBaoConfig, "", f.Config)
 	if err != nil {
 		return nil, "", err
 	}
-	s := objects.Field[openbaov1alpha1.ClusterProviderConfig](config).Spec
-	ca, err := f.caBundle(ctx, "BAO_CACERT", s.CABundle, s.CABundleRef)
+	spec := objects.Field[openbaov1alpha1.ClusterProviderConfig](config).Spec
+	ca, err := f.caBundle(ctx, "BAO_CACERT", spec.CABundle, spec.CABundleRef)
 	if err != nil {
 		return nil, "", err
 	}
 	bao, err := openbao.New(openbao.Config{
-		Address: cmp.Or(os.Getenv("BAO_ADDR"), s.Address), Namespace: cmp.Or(os.Getenv("BAO_NAMESPACE"), ptr.Deref(s.Namespace, "")),
+		Address: cmp.Or(os.Getenv("BAO_ADDR"), spec.Address), Namespace: cmp.Or(os.Getenv("BAO_NAMESPACE"), ptr.Deref(spec.Namespace, "")),
 		CABundle: ca, Auth: openbao.Auth{Token: token},
 	})
-	return bao, cmp.Or(s.Mount, "kv"), err
+	return bao, cmp.Or(spec.Mount, "kv"), err
 }
 
 // caBundle returns the CA certificates in the file that a variable names, or those of a provider

@@ -1,4 +1,5 @@
-// Package retained finds and deletes the data that deleted objects left behind.
+// Package retained finds and deletes the data that deleted objects left behind. The provider marks
+// such data as retained when it keeps it during the deletion of the owning object.
 package retained
 
 import (
@@ -84,7 +85,7 @@ func (f *Finder) List(ctx context.Context) ([]Item, error) {
 		return nil, err
 	}
 	if err == nil && config.Condition(objects.Healthy).Reason == string(postgresqlv1alpha1.ReasonRestoredCopy) {
-		f.skip("This cluster is a restored copy. Data that is not marked as retained is not listed, because the original cluster can use it.")
+		f.markIncomplete("This cluster is a restored copy. Data that is not marked as retained is not listed, because the original cluster can use it.")
 		f.existing = nil
 	}
 	found := []Item{}
@@ -98,7 +99,7 @@ func (f *Finder) List(ctx context.Context) ([]Item, error) {
 	return found, nil
 }
 
-func (f *Finder) skip(why string) {
+func (f *Finder) markIncomplete(why string) {
 	f.Incomplete = true
 	_, _ = fmt.Fprintln(f.ErrOut, why)
 }
@@ -144,7 +145,7 @@ func (f *Finder) databases(ctx context.Context) ([]Item, error) {
 		if r.Size >= 0 {
 			item.Bytes = &r.Size
 		}
-		if !r.Since.IsZero() {
+		if markedRetained := !r.Since.IsZero(); markedRetained {
 			item.Remove = func(ctx context.Context) (bool, error) { return f.drop(ctx, server, r) }
 		}
 		out = append(out, item)
@@ -161,9 +162,12 @@ func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgr
 	if current, err := server.Retained(ctx, f.controlPlane, nil); err != nil || !slices.ContainsFunc(current, same) {
 		return false, cmp.Or(err, errNotRetained)
 	}
+	// A reservation has the names that the provider recorded for an owner. Second is the other
+	// login role of a password rotation, if there is one.
 	reservation := postgresql.Reservation{Names: postgresql.Names{Database: cmp.Or(r.Database, r.Role), Role: r.Role, Second: r.Second}, Owner: r.Owner}
 	if r.Database != "" {
-		if err := server.DropDatabase(ctx, reservation, false); err != nil {
+		const terminateSessions = false // An open session means that the database is still in use.
+		if err := server.DropDatabase(ctx, reservation, terminateSessions); err != nil {
 			return false, err
 		}
 	}
@@ -206,6 +210,8 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 			written = v.Created.Time
 		}
 		item := Item{Kind: KindKVSecret, Name: mount + "/" + path, Owner: tags[openbao.TagOwner], Since: metav1.NewTime(written)}
+		// The holder is the BaoSecret that manages the KV secret. The owner can be its composite resource.
+		mayBeInUse := f.existing == nil || uids[tags[openbao.TagOwnerUID]] || uids[tags[openbao.TagHolder]]
 		if tags[openbao.TagRetained] != "" {
 			item.Remove = func(ctx context.Context) (bool, error) {
 				// A new object can have taken it over in the meantime.
@@ -214,8 +220,8 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 				}
 				return false, bao.DeleteMetadata(ctx, mount, path)
 			}
-		} else if f.existing == nil || uids[tags[openbao.TagOwnerUID]] || uids[tags[openbao.TagHolder]] {
-			continue // It may still be in use.
+		} else if mayBeInUse {
+			continue
 		}
 		out = append(out, item)
 	}
