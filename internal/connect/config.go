@@ -54,6 +54,7 @@ func ConfigRef(o client.Object) (kind string, name types.NamespacedName, ok bool
 		return "", name, false
 	}
 	if t, ok := mg.(*oncallv1alpha1.Team); ok && t.Spec.ForProvider.ServerRef != nil {
+		// serverRef overrides providerConfigRef, and can name another namespace.
 		ref := t.Spec.ForProvider.ServerRef
 		return KindProviderConfig, types.NamespacedName{Namespace: ptr.Deref(ref.Namespace, t.Namespace), Name: ref.Name}, true
 	}
@@ -118,7 +119,8 @@ func (e *missingServerError) Error() string {
 
 // IsMissingServer reports whether a provider config or its Bootstrap does not exist.
 func IsMissingServer(err error) bool {
-	return errors.As(err, new(*missingServerError))
+	_, ok := errors.AsType[*missingServerError](err)
+	return ok
 }
 
 // IsLocalConfigMissing reports whether a connection failed because the ProviderConfig or a Secret in
@@ -138,7 +140,7 @@ func IsLocalConfigMissing(err error, mg resource.ModernManaged) bool {
 // configError adds the reason ConfigNotReady if a user must fix the provider config or its Secrets.
 // Other errors of the API server do not depend on the provider config.
 func configError(err error) error {
-	if e := (*MissingSecretError)(nil); errors.As(err, &e) || kerrors.IsForbidden(err) {
+	if _, missing := errors.AsType[*MissingSecretError](err); missing || kerrors.IsForbidden(err) {
 		return WithReason(err, ReasonConfigNotReady)
 	}
 	return err

@@ -91,14 +91,14 @@ func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Serve
 	if err != nil {
 		return s, err
 	}
-	return s, o.open(s, token)
+	return s, o.setClient(s, token)
 }
 
 // token returns the API key in the Secret of a provider config. If the config is being deleted and
 // the Secret no longer exists, it returns the key that it read last.
 func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *secretKey) (terdut.Secret, error) {
 	v, err := o.secrets.credential(ctx, key)
-	if e := (*MissingSecretError)(nil); errors.As(err, &e) && meta.WasDeleted(pc) {
+	if _, missing := errors.AsType[*MissingSecretError](err); missing && meta.WasDeleted(pc) {
 		if last, ok := o.tokens.Load(pc.GetUID()); ok {
 			return last.(terdut.Secret), nil //nolint:forcetypeassert // Nothing else is stored.
 		}
@@ -110,6 +110,7 @@ func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *sec
 	return terdut.Secret(v), nil
 }
 
+// fromBootstrap fills s from the config's Bootstrap, the object that gets a server's first API key.
 func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.ProviderConfig) error {
 	n := types.NamespacedName{Namespace: c.Namespace, Name: c.Spec.BootstrapRef.Name}
 	b := &v1alpha1.Bootstrap{}
@@ -130,11 +131,11 @@ func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.Provi
 	}
 	// The API key belongs to this endpoint, even if the Bootstrap has another one.
 	s.Endpoint, s.ID = cred.Endpoint, cred.Server
-	return o.open(s, cred.Token)
+	return o.setClient(s, cred.Token)
 }
 
-// open sets the client of a server.
-func (o *Oncall) open(s *Server, token terdut.Secret) error {
+// setClient sets the client of a server.
+func (o *Oncall) setClient(s *Server, token terdut.Secret) error {
 	cl, err := o.terdut.Client(s.Endpoint, s.CABundle, token)
 	if err != nil {
 		return err
@@ -162,7 +163,7 @@ func (o *Oncall) ServerOf(ctx context.Context, c *credential.Credential) (*Serve
 		return nil, nil
 	}
 	s := &Server{CABundle: key.CABundle, Endpoint: key.Endpoint, ID: key.Server, InstanceKeyOwner: c.InstanceKeyOwner}
-	return s, o.open(s, key.Token)
+	return s, o.setClient(s, key.Token)
 }
 
 // Secrets returns the Secrets that a provider config refers to.

@@ -44,7 +44,8 @@ type PostgresConfig struct {
 	// AllowedNamespaces and Limits of a ClusterProviderConfig.
 	AllowedNamespaces commonv1alpha1.AllowedNamespaces
 	Limits            v1alpha1.Limits
-	// Heartbeat in the status of the provider config.
+	// Heartbeat is the status's copy of the timestamp that this cluster writes to the server. It
+	// shows whether a restored copy of the cluster writes there too.
 	Heartbeat postgresql.Heartbeat
 
 	credentials types.NamespacedName
@@ -127,7 +128,7 @@ func (p *Postgres) Connect(ctx context.Context, mg resource.ModernManaged) (*Pos
 	return c, i, err
 }
 
-// CheckCopy returns an error if another cluster with the same identity uses the server of a managed
+// CheckCopy returns an error if two copies of this Kubernetes cluster use the server of a managed
 // resource, for example after a restore from a backup. An unreachable server is not an error.
 func (p *Postgres) CheckCopy(ctx context.Context, mg resource.ModernManaged) error {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)

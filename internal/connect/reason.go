@@ -30,7 +30,7 @@ func (e *ReasonError) Unwrap() error { return e.err }
 
 // ReasonOf returns the reason of an error, or the default if it has none.
 func ReasonOf(err error, def xpv2.ConditionReason) xpv2.ConditionReason {
-	if e := (*ReasonError)(nil); errors.As(err, &e) {
+	if e, ok := errors.AsType[*ReasonError](err); ok {
 		return e.reason
 	}
 	return def

@@ -93,22 +93,23 @@ func (c *Client) ReadObject(ctx context.Context, o Object) (Settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	var a struct {
+	var resp struct {
 		Data Settings `json:"data"`
 	}
-	err = c.do(ctx, r, &a)
-	if err == nil && (len(a.Data) == 0 || o.Kind == KindPolicy && a.Data["policy"] == nil) {
+	err = c.do(ctx, r, &resp)
+	empty := len(resp.Data) == 0 || (o.Kind == KindPolicy && resp.Data["policy"] == nil)
+	if err == nil && empty {
 		return nil, r.error(ReasonUnreachable, "the response has no "+string(o.Kind))
 	}
 	if err == nil && o.Kind == KindAppRole {
-		// This adds role_id to the settings.
+		// The role ID has its own endpoint. Decoding into the same map adds it to the settings.
 		r.path += "/role-id"
-		err = c.do(ctx, r, &a)
+		err = c.do(ctx, r, &resp)
 	}
 	if o.Kind != KindPolicy {
 		err = c.verifyNotFound(ctx, o.engine(), o.Path(), err)
 	}
-	return a.Data, err
+	return resp.Data, err
 }
 
 // WriteObject creates an object, or changes the given settings. There is no check-and-set.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -37,78 +38,82 @@ const (
 	statusRedirect = http.StatusTemporaryRedirect
 )
 
-// classify converts a response with an error status.
-func (r request) classify(resp *response) *Error {
-	var body struct {
-		Errors *[]string       `json:"errors"`
-		Data   json.RawMessage `json:"data"`
-	}
-	fromOpenBao := json.Unmarshal(resp.body, &body) == nil && (body.Errors != nil || body.Data != nil)
-	var texts []string
-	if body.Errors != nil {
-		texts = *body.Errors
-	}
-	e := r.error(ReasonUnreachable, "")
-	e.Status = resp.status
-	mentions := func(wanted ...string) bool {
-		for _, w := range wanted {
-			if strings.Contains(strings.ToLower(strings.Join(texts, "\n")), w) {
-				return true
-			}
-		}
-		return false
-	}
+// errorBody is the body of a response with an error status.
+type errorBody struct {
+	Errors []string        `json:"errors"`
+	Data   json.RawMessage `json:"data"`
+}
 
+// mentions reports whether the server's messages contain one of the lower-case texts.
+func (b errorBody) mentions(texts ...string) bool {
+	messages := strings.ToLower(strings.Join(b.Errors, "\n"))
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(messages, text) })
+}
+
+// classify converts a response with an error status to an Error.
+func (r request) classify(resp *response) *Error {
+	var body errorBody
+	// OpenBao always sends one of the fields, even if it is an empty list. A proxy does not.
+	fromOpenBao := json.Unmarshal(resp.body, &body) == nil && (body.Errors != nil || body.Data != nil)
+	var e *Error
 	switch {
 	case resp.status == statusRedirect || resp.status == statusDR || resp.status == statusReplica:
-		e.Reason, e.detail = ReasonStandby, "the node is not the active one"
-		return e
-	case !fromOpenBao:
-		e.detail = detailNotOpenBao
-		return e
-	case resp.status == http.StatusServiceUnavailable && mentions(textSealed), resp.status != http.StatusForbidden && mentions(textNoInit, textNoInitYet):
-		e.Reason, e.detail = ReasonSealed, "the server is sealed or not initialised"
-		return e
-	case resp.status >= 500 && mentions(textNotActive, textNoActive):
-		e.Reason, e.detail = ReasonStandby, "the node is not the active one"
-		return e
-	case resp.status == http.StatusNotFound && mentions(textNoRoute, textNoPath):
-		e.Reason = ReasonMountNotFound
-	case resp.status == http.StatusNotFound:
-		e.Reason = ReasonNotFound
-		if len(body.Data) > 0 {
-			e.markIfDeleted(body.Data)
-		}
-	case resp.status == http.StatusForbidden, resp.status == http.StatusUnauthorized:
-		e.Reason = ReasonPermissionDenied
-	case resp.status == http.StatusBadRequest && mentions(textCAS, textMetaCAS, textMetaGone):
-		e.Reason, e.detail = ReasonCASMismatch, "the KV secret was changed since it was read"
-		return e
-	case resp.status == http.StatusBadRequest && mentions(textUpgrading):
-		e.detail = "the engine is being upgraded"
-		return e
-	case r.operation == opLogin && (resp.status == http.StatusBadRequest || mentions(textSecretID, textRole)):
-		// Some versions use the status of an internal error for a wrong secret ID.
-		e.Reason, e.detail = ReasonPermissionDenied, "the login failed"
-		return e
-	case r.operation == opWriteAppRole && mentions(textRoleID, textConstraint, textCIDR):
-		// The server uses the status of an internal error for these invalid settings.
-		e.Reason = ReasonRejected
-	case resp.status == http.StatusTooManyRequests, resp.status == http.StatusPreconditionFailed, resp.status >= 500:
-		e.detail = "the server is not available"
-	case resp.status >= 400:
-		e.Reason = ReasonRejected
+		e = r.error(ReasonStandby, "the node is not the active one")
+	case fromOpenBao:
+		e = r.classifyBody(resp.status, body)
+	default:
+		e = r.error(ReasonUnreachable, detailNotOpenBao)
 	}
-	if !r.confidential {
-		if t := printable(strings.Join(texts, "; ")); t != "" {
-			e.detail = strings.TrimPrefix(e.detail+": "+t, ": ")
-		}
+	e.Status = resp.status
+	return e
+}
+
+// classifyBody converts an error that OpenBao has sent. The first matching case wins. A case quotes
+// the server's message unless its own detail already states the cause.
+func (r request) classifyBody(status int, body errorBody) *Error {
+	sealed := status == http.StatusServiceUnavailable && body.mentions(textSealed)
+	uninitialised := status != http.StatusForbidden && body.mentions(textNoInit, textNoInitYet)
+	switch {
+	case sealed || uninitialised:
+		return r.error(ReasonSealed, "the server is sealed or not initialised")
+	case status >= 500 && body.mentions(textNotActive, textNoActive):
+		return r.error(ReasonStandby, "the node is not the active one")
+	case status == http.StatusNotFound && body.mentions(textNoRoute, textNoPath):
+		return r.quote(body, r.error(ReasonMountNotFound, ""))
+	case status == http.StatusNotFound:
+		e := r.error(ReasonNotFound, "")
+		e.markIfDeleted(body.Data)
+		return r.quote(body, e)
+	case status == http.StatusForbidden, status == http.StatusUnauthorized:
+		return r.quote(body, r.error(ReasonPermissionDenied, ""))
+	case status == http.StatusBadRequest && body.mentions(textCAS, textMetaCAS, textMetaGone):
+		return r.error(ReasonCASMismatch, "the KV secret was changed since it was read")
+	case status == http.StatusBadRequest && body.mentions(textUpgrading):
+		return r.error(ReasonUnreachable, "the engine is being upgraded")
+	case r.operation == opLogin && (status == http.StatusBadRequest || body.mentions(textSecretID, textRole)):
+		// Some versions use the status of an internal error for a wrong secret ID.
+		return r.error(ReasonPermissionDenied, "the login failed")
+	case r.operation == opWriteAppRole && body.mentions(textRoleID, textConstraint, textCIDR):
+		// The server uses the status of an internal error for these invalid settings.
+		return r.quote(body, r.error(ReasonRejected, ""))
+	case status == http.StatusTooManyRequests, status == http.StatusPreconditionFailed, status >= 500:
+		return r.quote(body, r.error(ReasonUnreachable, "the server is not available"))
+	case status >= 400:
+		return r.quote(body, r.error(ReasonRejected, ""))
+	}
+	return r.quote(body, r.error(ReasonUnreachable, ""))
+}
+
+// quote appends the server's messages to the detail of e, unless they could repeat a secret.
+func (r request) quote(body errorBody, e *Error) *Error {
+	if text := printable(strings.Join(body.Errors, "; ")); text != "" && !r.confidential {
+		e.detail = strings.TrimPrefix(e.detail+": "+text, ": ")
 	}
 	return e
 }
 
-// markIfDeleted sets the reason to ReasonDeleted if the response has the metadata of a version that was
-// markIfDeleted or destroyed.
+// markIfDeleted sets the reason to ReasonDeleted if the response has the metadata of a version that
+// was deleted or destroyed.
 func (e *Error) markIfDeleted(data json.RawMessage) {
 	var d struct {
 		Metadata struct {

@@ -69,8 +69,7 @@ type Client struct {
 
 // New returns a client. It does not send a request: the first call logs in.
 func New(c Config) (*Client, error) {
-	u, err := url.Parse(c.Address)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
+	if u, err := url.Parse(c.Address); err != nil || !isBaseURL(u) {
 		return nil, errors.New("address must be an http or https URL without user, query and fragment")
 	}
 	if err := c.Auth.validate(); err != nil {
@@ -124,6 +123,13 @@ func New(c Config) (*Client, error) {
 		cl.onCall = func(Call) {}
 	}
 	return cl, nil
+}
+
+// isBaseURL reports whether u is an HTTP(S) URL to which API paths can be appended.
+func isBaseURL(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	hasExtraParts := u.User != nil || u.RawQuery != "" || u.Fragment != ""
+	return isHTTP && u.Host != "" && !hasExtraParts
 }
 
 // CABundle returns the PEM certificates from the Config.

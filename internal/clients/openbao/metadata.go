@@ -98,6 +98,7 @@ func (c *Client) ReadMetadata(ctx context.Context, mount, path string) (*Metadat
 	}
 	var a struct {
 		Data struct {
+			// This shadows the field of Metadata, to distinguish a missing field from 0.
 			CurrentVersion *int `json:"current_version"`
 			Metadata
 		} `json:"data"`
@@ -110,7 +111,7 @@ func (c *Client) ReadMetadata(ctx context.Context, mount, path string) (*Metadat
 		// of the API.
 		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
-	c.setMount(kv2(mount), true)
+	c.setMountVerified(kv2(mount), true)
 	a.Data.Metadata.CurrentVersion = *a.Data.CurrentVersion
 	return &a.Data.Metadata, nil
 }

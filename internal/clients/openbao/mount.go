@@ -41,8 +41,8 @@ func (c *Client) verifyNotFound(ctx context.Context, e engine, probePath string,
 	if !IsNotFound(err) {
 		return err
 	}
-	if merr := c.checkMount(ctx, e, probePath); merr != nil {
-		return merr
+	if mountErr := c.checkMount(ctx, e, probePath); mountErr != nil {
+		return mountErr
 	}
 	return err
 }
@@ -59,7 +59,7 @@ func (c *Client) requireMount(ctx context.Context, e engine, probePath string) e
 	return c.checkMount(ctx, e, probePath)
 }
 
-func (c *Client) setMount(e engine, ok bool) {
+func (c *Client) setMountVerified(e engine, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mounts[e] = ok
@@ -79,20 +79,21 @@ func (c *Client) checkMount(ctx context.Context, e engine, probePath string) err
 	if IsPermissionDenied(err) {
 		// The server also denies this if the mount does not exist. A request below the mount tells
 		// the difference.
-		if berr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: probePath}, nil); IsMountNotFound(berr) {
-			err = berr
+		if probeErr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: probePath}, nil); IsMountNotFound(probeErr) {
+			err = probeErr
 		}
 	}
 	if err != nil {
-		c.setMount(e, false)
+		c.setMountVerified(e, false)
 		var failed *Error
 		if errors.As(err, &failed) && failed.APIPath == r.path {
-			failed.APIPath = e.path + "/"
+			failed.APIPath = e.path + "/" // The error must name the path that a policy has to grant.
 		}
 		return err
 	}
-	ok := a.Data.Type == e.kind && (e.version == "" || a.Data.Options["version"] == e.version) && e.hasPath(a.Data.Path)
-	c.setMount(e, ok)
+	versionMatches := e.version == "" || a.Data.Options["version"] == e.version
+	ok := a.Data.Type == e.kind && versionMatches && e.hasPath(a.Data.Path)
+	c.setMountVerified(e, ok)
 	if !ok {
 		return r.error(ReasonMountNotFound, e.notMountedMessage())
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/openbao/openbao/api/v2"
 )
 
-// Operations are the values of Call.Operation. Errors have them after "cannot".
+// Operations are the values of Call.Operation. An error message starts with "cannot <operation>".
 const (
 	opLogin          = "log in"
 	opRenew          = "renew token"
@@ -55,11 +55,11 @@ type request struct {
 type response struct {
 	status int
 	body   []byte
-	tls    string
+	tls    string // Protocol version, or empty without TLS.
 }
 
-// do sends a request with the shared token, and decodes the response into out. A denied request is
-// repeated once if there is a new token.
+// do sends a request with the shared token, and decodes the response into out. The token may have
+// been revoked, so do repeats a denied request once if it can get a new token.
 func (c *Client) do(ctx context.Context, r request, out any) error {
 	token, err := c.token(ctx)
 	if err != nil {
@@ -69,17 +69,19 @@ func (c *Client) do(ctx context.Context, r request, out any) error {
 	if !IsPermissionDenied(err) {
 		return err
 	}
-	token, loggedIn := c.replaceToken(ctx, token)
-	if token == "" {
+	newToken, loggedIn := c.replaceToken(ctx, token)
+	if newToken == "" {
 		return err
 	}
-	err = c.sendAs(ctx, r, token, out)
+	err = c.sendAs(ctx, r, newToken, out)
 	if loggedIn && !IsPermissionDenied(err) {
-		c.allowReplace(ctx)
+		// Logins after denied requests are rate limited. This one helped, so it does not count.
+		c.resetReplaceDelay(ctx)
 	}
 	return err
 }
 
+// sendAs sends a request once with the given token, and decodes a successful response into out.
 func (c *Client) sendAs(ctx context.Context, r request, token string, out any) error {
 	resp, err := c.send(ctx, r, token)
 	if err != nil {
@@ -99,16 +101,17 @@ func (r request) decode(body []byte, out any) error {
 	return nil
 }
 
+// send returns the response to a request, whatever its HTTP status.
 func (c *Client) send(ctx context.Context, r request, token string) (*response, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 
-	ar := c.api.NewRequest(r.method, "/v1/"+r.path)
-	ar.ClientToken = token
-	ar.Params = r.params
+	apiRequest := c.api.NewRequest(r.method, "/v1/"+r.path)
+	apiRequest.ClientToken = token
+	apiRequest.Params = r.params
 	if r.body != nil {
 		var err error
-		if ar.BodyBytes, err = encode(r.body); err != nil {
+		if apiRequest.BodyBytes, err = encode(r.body); err != nil {
 			return nil, r.error(ReasonRejected, "a value is not valid JSON")
 		}
 	}
@@ -117,7 +120,7 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 		client = c.api.WithNamespace("")
 	}
 
-	raw, err := client.RawRequestWithContext(ctx, ar)
+	raw, err := client.RawRequestWithContext(ctx, apiRequest)
 	resp := &response{}
 	if raw != nil && raw.Response != nil {
 		defer raw.Body.Close()
@@ -128,9 +131,8 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 	}
 	c.onCall(Call{Operation: r.operation, Status: resp.status})
 
-	// The API module returns a ResponseError and the response if the status is an error.
-	var status *api.ResponseError
-	if err != nil && !errors.As(err, &status) {
+	// A ResponseError only reports an error status. In that case raw has the response too.
+	if _, responded := errors.AsType[*api.ResponseError](err); err != nil && !responded {
 		return nil, r.unreachable(err)
 	}
 	if resp.body, err = io.ReadAll(raw.Body); err != nil {
@@ -146,7 +148,7 @@ type limitedTransport struct{ http.RoundTripper }
 func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if err == nil {
-		resp.Body = &limitedBody{ReadCloser: resp.Body, left: maxResponse}
+		resp.Body = &limitedBody{ReadCloser: resp.Body, bytesLeft: maxResponse}
 	}
 	return resp, err
 }
@@ -158,17 +160,17 @@ func (l limitedTransport) CloseIdleConnections() {
 	}
 }
 
-// limitedBody fails after left bytes. An io.LimitedReader would return a part of the response
-// without an error.
+// limitedBody fails if the body exceeds the limit. An io.LimitedReader would return a part of the
+// response without an error.
 type limitedBody struct {
 	io.ReadCloser
 
-	left int
+	bytesLeft int
 }
 
 func (b *limitedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if b.left -= n; b.left < 0 {
+	if b.bytesLeft -= n; b.bytesLeft < 0 {
 		return 0, errTooLarge
 	}
 	return n, err

@@ -77,7 +77,7 @@ const (
 
 // session is the token that all users of a client share. Only the holder of the lock uses it.
 type session struct {
-	lock chan struct{}
+	lock chan struct{} // Not a mutex, so that waiting for it ends with the context.
 
 	token string
 	// ttl of the token after the login. It is 0 for a token that does not expire.
@@ -124,6 +124,7 @@ func (c *Client) token(ctx context.Context) (string, error) {
 	}
 	err := c.refresh(ctx)
 	if err != nil && time.Now().Before(s.expires) {
+		// The current token is still valid: use it, and retry later.
 		s.renewAt = time.Now().Add(retryDelay)
 		return s.token, nil
 	}
@@ -134,17 +135,7 @@ func (c *Client) token(ctx context.Context) (string, error) {
 func (c *Client) refresh(ctx context.Context) error {
 	s := &c.session
 	if c.auth.Token != "" {
-		a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, c.auth.Token)
-		// A token that cannot be renewed is used until the server denies it. A token that was
-		// renewed before can be denied for a time, for example while its namespace is locked.
-		renewedBefore := time.Now().Before(s.expires)
-		refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
-		if err != nil && (renewedBefore || !refused) {
-			return err
-		}
-		s.token = c.auth.Token
-		s.extend(a.ttl())
-		return nil
+		return c.renewStaticToken(ctx)
 	}
 	if s.token != "" && time.Now().Before(s.expires) {
 		a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, s.token)
@@ -155,6 +146,22 @@ func (c *Client) refresh(ctx context.Context) error {
 		}
 	}
 	return c.login(ctx)
+}
+
+// renewStaticToken renews the token from Auth, which no login can replace.
+func (c *Client) renewStaticToken(ctx context.Context) error {
+	s := &c.session
+	a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, c.auth.Token)
+	// A token that cannot be renewed is used until the server denies it. A token that was
+	// renewed before can be denied for a time, for example while its namespace is locked.
+	renewedBefore := time.Now().Before(s.expires)
+	refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
+	if err != nil && (renewedBefore || !refused) {
+		return err
+	}
+	s.token = c.auth.Token
+	s.extend(a.ttl())
+	return nil
 }
 
 // login replaces the token.
@@ -217,7 +224,7 @@ func (c *Client) replaceToken(ctx context.Context, denied string) (token string,
 	}
 	defer s.release()
 	if s.token != denied {
-		return s.token, false
+		return s.token, false // Another caller has already replaced the token.
 	}
 	expired := !s.expires.IsZero() && time.Now().After(s.expires)
 	tooSoon := time.Now().Before(s.replaceAt) && !expired
@@ -229,9 +236,9 @@ func (c *Client) replaceToken(ctx context.Context, denied string) (token string,
 	return s.token, true
 }
 
-// allowReplace resets replaceDelay after a new token has fixed a denied request. The previous token
-// was invalid, for example because of its use limit. The same can happen to the new token.
-func (c *Client) allowReplace(ctx context.Context) {
+// resetReplaceDelay allows the next login at once, after a new token has fixed a denied request.
+// The previous token was invalid, for example because of its use limit, and that can happen again.
+func (c *Client) resetReplaceDelay(ctx context.Context) {
 	if c.session.acquire(ctx) == nil {
 		c.session.replaceAt = time.Time{}
 		c.session.release()

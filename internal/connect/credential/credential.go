@@ -190,7 +190,8 @@ func decode(s *corev1.Secret) (*Credential, error) {
 	c := &Credential{Token: terdut.Secret(s.Data[keyToken]), AdminToken: terdut.Secret(s.Data[keyAdminToken]), version: s.ResourceVersion}
 	decoded := s.Type == SecretType && json.Unmarshal(s.Data[keyState], c) == nil
 	keyWithoutIDs := c.Complete() && (c.ServiceAccountID == 0 || c.KeyID == 0)
-	if !decoded || c.SecretName() != s.Name || c.Endpoint == "" || keyWithoutIDs {
+	lacksFields := c.Endpoint == "" || keyWithoutIDs
+	if !decoded || c.SecretName() != s.Name || lacksFields {
 		return nil, fmt.Errorf("Secret %q does not have the credential of this object: another user or controller has changed it", client.ObjectKeyFromObject(s))
 	}
 	return c, nil

@@ -144,7 +144,8 @@ func NamespaceTerminating(ctx context.Context, live client.Reader, name string) 
 // resource has a dot.
 func canBeComposite(ref *metav1.OwnerReference) bool {
 	gv, err := schema.ParseGroupVersion(ref.APIVersion)
-	return err == nil && strings.Contains(gv.Group, ".") && gv.Group != "k8s.io" && !strings.HasSuffix(gv.Group, ".k8s.io")
+	builtIn := !strings.Contains(gv.Group, ".") || gv.Group == "k8s.io" || strings.HasSuffix(gv.Group, ".k8s.io")
+	return err == nil && !builtIn
 }
 
 // compositeMetadata returns the metadata of the composite of an owner reference, or nil if it does
@@ -192,7 +193,8 @@ func listsResource(composite *unstructured.Unstructured, o client.Object, gvk sc
 			if namespace == "" {
 				namespace = composite.GetNamespace()
 			}
-			if namespace == o.GetNamespace() && m["apiVersion"] == gvk.GroupVersion().String() && m["kind"] == gvk.Kind && m["name"] == o.GetName() {
+			sameKind := m["apiVersion"] == gvk.GroupVersion().String() && m["kind"] == gvk.Kind
+			if sameKind && namespace == o.GetNamespace() && m["name"] == o.GetName() {
 				return true
 			}
 		}

@@ -84,8 +84,11 @@ func onlyReportsCreation(ctx context.Context, o client.Object) bool {
 // isFailedTest reports whether the "test" operation of a JSON patch failed. The API server uses the
 // same reason for an invalid status, but then it names the causes.
 func isFailedTest(err error) bool {
-	s := kerrors.APIStatus(nil)
-	return kerrors.IsInvalid(err) && errors.As(err, &s) && (s.Status().Details == nil || len(s.Status().Details.Causes) == 0)
+	var s kerrors.APIStatus
+	if !kerrors.IsInvalid(err) || !errors.As(err, &s) {
+		return false
+	}
+	return s.Status().Details == nil || len(s.Status().Details.Causes) == 0
 }
 
 // upToDate reports whether the cache has the same version of the object, with the same status.

@@ -32,6 +32,7 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 	e, err := c.TypedExternalConnector.Connect(ctx, mg)
 	if err != nil {
 		if c.orphaner.orphan(ctx, mg, err) {
+			// For a deleted object this client finds no external resource, so the finalizer is removed.
 			return connect.Waiting[T](connect.ReasonOf(err, ReasonUnknown), err.Error()), nil
 		}
 		markUnknown(mg, err)
@@ -52,7 +53,8 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		return o, err
 	}
 	mg.SetObservedGeneration(mg.GetGeneration())
-	if !o.ResourceExists && !meta.WasDeleted(mg) && managed.NewManagementPoliciesResolver(true, mg.GetManagementPolicies()).ShouldCreate() {
+	const policiesEnabled = true
+	if !o.ResourceExists && !meta.WasDeleted(mg) && managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies()).ShouldCreate() {
 		// The runtime writes an annotation before it creates the external resource. That write
 		// then includes the finalizer, which saves one of four writes.
 		meta.AddFinalizer(mg, managed.FinalizerName)

@@ -52,6 +52,8 @@ func withProgress(r reconcile.Reconciler) reconcile.Reconciler {
 // time. Ready and Synced still have the result of the previous request.
 func repeatedDeletion(o runtime.Object, e event.Event) bool {
 	mg, ok := o.(resource.Managed)
-	return ok && e.Reason == "DeletedExternalResource" &&
-		mg.GetCondition(xpv2.TypeReady).Reason == xpv2.ReasonDeleting && mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionTrue
+	if !ok || e.Reason != "DeletedExternalResource" {
+		return false
+	}
+	return mg.GetCondition(xpv2.TypeReady).Reason == xpv2.ReasonDeleting && mg.GetCondition(xpv2.TypeSynced).Status == corev1.ConditionTrue
 }

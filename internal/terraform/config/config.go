@@ -137,6 +137,7 @@ func configure(r *config.Resource) {
 		r.MetaResource.ArgumentDocs[name] = "- " + f.Description
 		markers := k.markers[name]
 		if f.Type == schema.TypeFloat {
+			// Terraform's JSON schema has only one number type. All numbers here are integers.
 			f.Type = schema.TypeInt
 			markers = []string{"+kubebuilder:validation:Minimum=0", "+kubebuilder:validation:Maximum=2147483647"}
 		}

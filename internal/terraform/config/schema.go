@@ -18,7 +18,8 @@ func schemaOf(ctx context.Context, p provider.Provider) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot get the schemas: %w", err)
 	}
-	for _, d := range schemas.Diagnostics {
+	if len(schemas.Diagnostics) > 0 {
+		d := schemas.Diagnostics[0]
 		return nil, fmt.Errorf("cannot get the schemas: %s: %s", d.Summary, d.Detail)
 	}
 	resources := object{}

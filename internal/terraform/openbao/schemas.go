@@ -96,12 +96,12 @@ func nameAttribute(description string) schema.Attribute {
 	return schema.StringAttribute{Description: description, Required: true}
 }
 
-func stringAttribute(description, value string) schema.Attribute {
-	return schema.StringAttribute{Description: description, Optional: true, Computed: true, Default: stringdefault.StaticString(value)}
+func stringAttribute(description, defaultValue string) schema.Attribute {
+	return schema.StringAttribute{Description: description, Optional: true, Computed: true, Default: stringdefault.StaticString(defaultValue)}
 }
 
-func boolAttribute(description string, value bool) schema.Attribute {
-	return schema.BoolAttribute{Description: description, Optional: true, Computed: true, Default: booldefault.StaticBool(value)}
+func boolAttribute(description string, defaultValue bool) schema.Attribute {
+	return schema.BoolAttribute{Description: description, Optional: true, Computed: true, Default: booldefault.StaticBool(defaultValue)}
 }
 
 func seconds(description string) schema.Attribute {

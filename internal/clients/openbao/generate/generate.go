@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"math/big"
+	"slices"
 	"strings"
 )
 
@@ -36,19 +37,18 @@ func Password(length int, withSymbols bool) (string, error) {
 	alphabet := strings.Join(classes, "")
 
 	b := make([]byte, length)
+	missing := func(class string) bool { return !strings.ContainsAny(class, string(b)) }
 	// Generating all characters again, instead of inserting a missing class, keeps all passwords
 	// equally likely.
-	for ok := false; !ok; {
+	for {
 		b[0] = pick(lower + upper)
 		for i := range b[1:] {
 			b[i+1] = pick(alphabet)
 		}
-		ok = true
-		for _, c := range classes {
-			ok = ok && strings.ContainsAny(c, string(b))
+		if !slices.ContainsFunc(classes, missing) {
+			return string(b), nil
 		}
 	}
-	return string(b), nil
 }
 
 // pick returns a random character.

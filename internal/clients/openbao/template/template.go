@@ -106,6 +106,7 @@ func allowed(n parse.Node) bool {
 	}
 }
 
+// allowedCommand reports whether a command is a .key, a pipeline in parentheses or a function call.
 func allowedCommand(c *parse.CommandNode) bool {
 	switch first := c.Args[0].(type) {
 	case *parse.FieldNode:
@@ -114,21 +115,24 @@ func allowedCommand(c *parse.CommandNode) bool {
 		return len(c.Args) == 1 && allowed(first)
 	case *parse.IdentifierNode:
 		for _, a := range c.Args[1:] {
-			switch a := a.(type) {
-			case *parse.DotNode, *parse.StringNode:
-			case *parse.FieldNode:
-				if len(a.Ident) != 1 {
-					return false
-				}
-			case *parse.PipeNode:
-				if !allowed(a) {
-					return false
-				}
-			default:
+			if !allowedArgument(a) {
 				return false
 			}
 		}
 		return true
+	default:
+		return false
+	}
+}
+
+func allowedArgument(n parse.Node) bool {
+	switch n := n.(type) {
+	case *parse.DotNode, *parse.StringNode:
+		return true
+	case *parse.FieldNode:
+		return len(n.Ident) == 1 // .key, but not .key.field
+	case *parse.PipeNode:
+		return allowed(n)
 	default:
 		return false
 	}

@@ -120,6 +120,7 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 	if err != nil {
 		return nil, err
 	}
+	// The mark is stored in the policy or role. It names the owner and this managed resource (holder).
 	api := &ownedAPI{API: bao, server: cfg.Server, mark: mark{controlPlane: c.controlPlane, holder: string(mg.GetUID())}}
 	switch {
 	case meta.WasDeleted(mg):
@@ -136,9 +137,11 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		api.mode = modeManage
 		api.mark.ownerUID, api.mark.namespace, api.mark.name = string(id.UID), id.Namespace, id.Name
 	}
-	renameErr := c.setExternalName(ctx, mg, api)
-	if renameErr != nil && connect.ReasonOf(renameErr, "") != v1alpha1.ReasonExternalNameChanged {
-		return nil, renameErr
+	var renameErr error
+	if err := c.setExternalName(ctx, mg, api); connect.ReasonOf(err, "") == v1alpha1.ReasonExternalNameChanged {
+		renameErr = err // Observe reports this in a condition, because a retry cannot help.
+	} else if err != nil {
+		return nil, err
 	}
 
 	setupFn := func(context.Context, client.Client, xpresource.Managed) (upjetterraform.Setup, error) {

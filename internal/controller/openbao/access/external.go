@@ -45,7 +45,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		setup.Mark(mg, xpv2.Creating())
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
 	}
-	o.ResourceUpToDate = o.ResourceUpToDate && !e.api.outdated
+	o.ResourceUpToDate = o.ResourceUpToDate && !e.api.outdated // upjet does not see an outdated ownership mark.
 	if o.ResourceUpToDate || !managed.NewManagementPoliciesResolver(e.policies, mg.GetManagementPolicies()).ShouldUpdate() {
 		setup.Mark(mg, xpv2.Available())
 	}
@@ -56,7 +56,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 func (e *external[T]) observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	ready := mg.GetCondition(xpv2.TypeReady)
 	o, err := e.upjet.Observe(ctx, mg)
-	if ready.Status != corev1.ConditionUnknown || ready.Reason != "" {
+	if wasSet := ready.Status != corev1.ConditionUnknown || ready.Reason != ""; wasSet {
 		mg.SetConditions(ready)
 	}
 	o.ResourceLateInitialized = false
@@ -90,7 +90,8 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 		return managed.ExternalObservation{}, nil
 	}
 	o, err := e.observe(ctx, mg)
-	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || (openbao.IsPermissionDenied(err) && neverCreated(mg)) {
+	neverPermitted := openbao.IsPermissionDenied(err) && neverCreated(mg)
+	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || neverPermitted {
 		// The policy or role cannot exist, so there is nothing to delete.
 		return managed.ExternalObservation{}, nil
 	}
@@ -100,8 +101,8 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 // neverCreated reports whether no create was started. The runtime records the start in an
 // annotation.
 func neverCreated(mg Object) bool {
-	return mg.GetID() == "" && meta.GetExternalCreatePending(mg).IsZero() && meta.GetExternalCreateSucceeded(mg).IsZero() &&
-		meta.GetExternalCreateFailed(mg).IsZero()
+	noResult := meta.GetExternalCreateSucceeded(mg).IsZero() && meta.GetExternalCreateFailed(mg).IsZero()
+	return mg.GetID() == "" && meta.GetExternalCreatePending(mg).IsZero() && noResult
 }
 
 // cause returns the error of the server that caused an error of upjet.

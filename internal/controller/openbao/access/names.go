@@ -49,6 +49,7 @@ func previousName(ctx context.Context, mg Object, api *ownedAPI) (string, error)
 	if name == "" || name == meta.GetExternalName(mg) || setup.OnlyObserves(mg) {
 		return "", nil
 	}
+	// Nothing is deleted here: modeDelete only hides the objects of other managed resources.
 	held := &ownedAPI{API: api.API, mark: api.mark, mode: modeDelete}
 	_, err := held.ReadObject(ctx, object)
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {

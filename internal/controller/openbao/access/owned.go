@@ -42,6 +42,23 @@ func parseMark(s string) *mark {
 	return &mark{controlPlane: parts[0], ownerUID: parts[1], holder: parts[2], namespace: parts[3], name: parts[4]}
 }
 
+// addMark adds a mark to the settings of an object.
+func addMark(object openbao.Object, s openbao.Settings, m mark) error {
+	if object.Kind != openbao.KindPolicy {
+		removeMark(object.Kind, s)
+		s["token_policies"] = append(s.List("token_policies"), m.String())
+		return nil
+	}
+	if strings.HasPrefix(object.Name, markPrefix) {
+		return &openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix}
+	}
+	if strings.HasPrefix(strings.TrimSpace(s.Text("policy")), "{") { // JSON has no comments.
+		return &openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"}
+	}
+	s["policy"] = "# " + m.String() + "\n" + s.Text("policy")
+	return nil
+}
+
 // removeMark removes the marks from the settings of an object, and returns its mark or nil. A role
 // with several marks has no owner.
 func removeMark(kind openbao.Kind, s openbao.Settings) *mark {
@@ -114,8 +131,9 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 	if err != nil {
 		return nil, o.recordError(err)
 	}
-	switch m := removeMark(object.Kind, s); o.mode {
-	case modeObserve:
+	m := removeMark(object.Kind, s)
+	switch o.mode {
+	case modeObserve: // Observing does not require ownership.
 	case modeDelete:
 		if m == nil || m.holder != o.mark.holder || m.controlPlane != o.mark.controlPlane {
 			err = &openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"}
@@ -131,17 +149,10 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 
 // WriteObject implements terraform.API. It adds the mark to the settings.
 func (o *ownedAPI) WriteObject(ctx context.Context, object openbao.Object, s openbao.Settings) error {
-	switch {
-	case object.Kind != openbao.KindPolicy:
-		removeMark(object.Kind, s)
-		s["token_policies"] = append(s.List("token_policies"), o.mark.String())
-	case strings.HasPrefix(object.Name, markPrefix):
-		return o.recordError(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix})
-	case strings.HasPrefix(strings.TrimSpace(s.Text("policy")), "{"):
-		return o.recordError(&openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"})
-	default:
-		s["policy"] = "# " + o.mark.String() + "\n" + s.Text("policy")
+	if err := addMark(object, s, o.mark); err != nil {
+		return o.recordError(err)
 	}
+	// The read fails if another owner has taken the object since Observe.
 	if _, err := o.ReadObject(ctx, object); err != nil && !openbao.IsNotFound(err) {
 		return err
 	}

@@ -52,14 +52,20 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 		return &plan{reason: v1alpha1.ReasonSourceNotReady, message: f.sourceError.Error()}
 	}
 
-	rot := rotate(params, secret, f.owner, f.rotated)
+	rot := planRotation(params, secret, f.owner, f.rotationWritten)
 	data, dataChanged, err := desired(values{
-		items: params.Data, current: secret.data, sources: f.sources, lost: lostKeys(params.Data, secret), rotate: rot.values, recreate: recreate,
+		items: params.Data, current: secret.data, sources: f.sources, lost: lostKeys(params.Data, secret), rotate: rot.newValues, recreate: recreate,
 	})
 	if err != nil {
 		return &plan{reason: connect.ReasonOf(err, v1alpha1.ReasonTemplateFailed), message: err.Error()}
 	}
-	p := &plan{version: secret.version(), tags: rot.after}
+	return planWrites(params, f, rot, data, dataChanged)
+}
+
+// planWrites returns the plan that stores the data. Tags that describe new data are written after
+// it. If the data has not changed, one write sets all tags.
+func planWrites(params v1alpha1.BaoSecretParameters, f *facts, rot rotationPlan, data map[string]json.RawMessage, dataChanged bool) *plan {
+	p := &plan{version: f.kvSecret.version(), tags: rot.after}
 	p.tags[tagGenerated] = generatedKeys(params.Data, data)
 	tagsBeforeData := f.owner.tags()
 	tagsBeforeData[tagRetained] = "" // An empty value removes the tag.
@@ -67,13 +73,13 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 	if dataChanged {
 		p.data, p.rotation = data, rot.before[tagRotating]
 	} else {
-		if rot.values {
+		if rot.newValues {
 			// The spec has no generated values, so the rotation is complete without a new version.
 			tagsBeforeData[tagRotating], p.tags[tagRotated] = "", newRotation(params.Rotation, p.version).String()
 		}
 		maps.Copy(tagsBeforeData, p.tags)
 	}
-	p.metadata = metadataWrite(secret.metadata, tagsBeforeData, params.MaxVersions)
+	p.metadata = metadataWrite(f.kvSecret.metadata, tagsBeforeData, params.MaxVersions)
 	return p
 }
 

@@ -75,13 +75,13 @@ func TestRotate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			rotated, err := e.rotated(t.Context(), p, r)
+			rotated, err := e.rotationWritten(t.Context(), p, r)
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := rotate(p, r, self, rotated)
-			if diff := cmp.Diff(tc.want, want{got.values, got.before, got.after}, cmpopts.EquateEmpty()); diff != "" {
-				t.Errorf("rotate(...): -want, +got:\n%s", diff)
+			got := planRotation(p, r, self, rotated)
+			if diff := cmp.Diff(tc.want, want{got.newValues, got.before, got.after}, cmpopts.EquateEmpty()); diff != "" {
+				t.Errorf("planRotation(...): -want, +got:\n%s", diff)
 			}
 		})
 	}
@@ -133,9 +133,9 @@ func TestScheduledRotation(t *testing.T) {
 			at   *metav1.Time
 			want bool
 		}{{nil, false}, {first, true}, {first, false}, {nil, false}, {second, true}, {second, false}} {
-			got := rotate(v1alpha1.BaoSecretParameters{Rotation: &v1alpha1.Rotation{Trigger: trigger, ScheduledTime: step.at}}, r, self, false)
-			if got.values != step.want {
-				t.Errorf("trigger %q, step %d: new values: got %t, want %t", trigger, i, got.values, step.want)
+			got := planRotation(v1alpha1.BaoSecretParameters{Rotation: &v1alpha1.Rotation{Trigger: trigger, ScheduledTime: step.at}}, r, self, false)
+			if got.newValues != step.want {
+				t.Errorf("trigger %q, step %d: new values: got %t, want %t", trigger, i, got.newValues, step.want)
 			}
 			maps.Copy(r.metadata.CustomMetadata, got.after)
 		}

@@ -21,17 +21,17 @@ import (
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalObservation, error) {
 	// If the composite still exists, Crossplane creates the object again, and the new object adopts
 	// the KV secret.
-	alive, err := e.owners.Alive(ctx, mg)
+	ownerAlive, err := e.owners.Alive(ctx, mg)
 	if mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete {
-		if err == nil && !alive {
-			e.retain(ctx, mg)
+		if err == nil && !ownerAlive {
+			e.retainUnlessEmpty(ctx, mg)
 		}
 		return managed.ExternalObservation{}, nil
 	}
 	if err != nil {
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
-	if alive {
+	if ownerAlive {
 		return managed.ExternalObservation{}, nil
 	}
 
@@ -84,9 +84,9 @@ func (e *external) heldMetadata(ctx context.Context, mg *v1alpha1.BaoSecret) (*o
 	return m, nil
 }
 
-// retain marks the KV secret as retained. It ignores errors, because the deletion of an object must
-// not depend on a server that it does not need.
-func (e *external) retain(ctx context.Context, mg *v1alpha1.BaoSecret) {
+// retainUnlessEmpty marks the KV secret as retained, or deletes it if it never had data. It ignores
+// errors, because the deletion of an object must not depend on a server that it does not need.
+func (e *external) retainUnlessEmpty(ctx context.Context, mg *v1alpha1.BaoSecret) {
 	defer e.lock()()
 	m, err := e.heldMetadata(ctx, mg)
 	if err != nil || m == nil {

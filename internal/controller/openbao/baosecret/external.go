@@ -57,7 +57,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 	e.reportPlan(mg, p)
 	switch {
 	case p.reason != "":
-		return upToDate, nil
+		return upToDate, nil // The plan is blocked, so the runtime must not call Create or Update.
 	case f.kvSecret.version() == 0:
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
 	}
@@ -65,7 +65,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 }
 
 // checkRestoredCopy fails with ReasonRestoredCopy if the KV secret has the password of a database
-// on a server that another cluster with the same identity uses. A restored copy of a cluster must
+// on a server that another copy of this Kubernetes cluster uses. A restored copy of a cluster must
 // not change the passwords of the original.
 func (e *external) checkRestoredCopy(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	users, err := e.users(ctx, mg)

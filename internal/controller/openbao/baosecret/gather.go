@@ -27,8 +27,8 @@ type facts struct {
 	sources map[string]string
 	// sourceError is the error of a Secret that is missing or invalid.
 	sourceError error
-	// rotated is true if an interrupted rotation has written its version.
-	rotated bool
+	// rotationWritten is true if an interrupted rotation has written its version.
+	rotationWritten bool
 }
 
 // A kvSecret has no metadata if it does not exist, and no data if its current version does not exist
@@ -61,13 +61,12 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, 
 		}
 	}
 	f.sources, err = e.sources(ctx, mg)
-	if missing := (*connect.MissingSecretError)(nil); errors.As(err, &missing) || errors.Is(err, errNotText) {
-		f.sourceError, err = err, nil
-	}
-	if err != nil {
+	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, errNotText) {
+		f.sourceError = err
+	} else if err != nil {
 		return nil, err
 	}
-	f.rotated, err = e.rotated(ctx, mg.Spec.ForProvider, f.kvSecret)
+	f.rotationWritten, err = e.rotationWritten(ctx, mg.Spec.ForProvider, f.kvSecret)
 	return f, err
 }
 
@@ -79,28 +78,32 @@ func (e *external) read(ctx context.Context) (kvSecret, error) {
 	if err != nil {
 		return kvSecret{}, err
 	}
-	r := kvSecret{metadata: m}
+	secret := kvSecret{metadata: m}
 	if v, ok := m.Current(); !ok || !v.Live(time.Now()) {
-		return r, nil
+		return secret, nil
 	}
 	d, err := e.client.ReadData(ctx, e.mount, e.path, m.CurrentVersion)
 	if openbao.IsDeleted(err) || openbao.IsNotFound(err) {
-		return r, nil
+		return secret, nil
 	}
 	if err != nil {
 		return kvSecret{}, err
 	}
-	r.data = d.Values
-	return r, nil
+	secret.data = d.Values
+	return secret, nil
 }
 
-func (e *external) owner(ctx context.Context, mg *v1alpha1.BaoSecret, r kvSecret) (identity, error) {
+// owner returns the identity to store in the KV secret: the owning object, such as a composite, and
+// the holder, which is this BaoSecret.
+func (e *external) owner(ctx context.Context, mg *v1alpha1.BaoSecret, secret kvSecret) (identity, error) {
 	o, err := e.owners.Of(ctx, mg, v1alpha1.BaoSecretGroupVersionKind)
 	if err != nil {
 		return identity{}, err
 	}
 	id := identity{controlPlane: e.controlPlane, ownerUID: string(o.UID), owner: o.Namespace + "/" + o.Name, holder: string(mg.GetUID())}
-	if e.cfg.Server.AdoptRetained && o.Namespace != "" && r.metadata != nil && r.metadata.CustomMetadata[tagRetained] != "" {
+	retained := secret.metadata != nil && secret.metadata.CustomMetadata[tagRetained] != ""
+	if retained && e.cfg.Server.AdoptRetained && o.Namespace != "" {
+		// A recreated namespace must not adopt the KV secrets that its predecessor left behind.
 		id.retainedSince, err = connect.NamespaceCreationTime(ctx, e.live, o.Namespace)
 	}
 	return id, err

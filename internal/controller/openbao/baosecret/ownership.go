@@ -61,7 +61,8 @@ func (i identity) owns(m *openbao.Metadata) bool {
 // namespace and name. Both must be composites, or both must be BaoSecrets without a composite.
 func (i identity) canAdoptRetained(m *openbao.Metadata) bool {
 	t := m.CustomMetadata
-	if i.retainedSince.IsZero() || t[tagManagedBy] != managedBy || t[tagRetained] == "" || m.Created.Before(i.retainedSince) {
+	retained := t[tagManagedBy] == managedBy && t[tagRetained] != ""
+	if !retained || i.retainedSince.IsZero() || m.Created.Before(i.retainedSince) {
 		return false
 	}
 	wasStandalone, isStandalone := t[tagHolder] == t[tagOwnerUID], i.holder == i.ownerUID
@@ -89,6 +90,7 @@ func ownershipOf(m *openbao.Metadata, name string, id identity, s v1alpha1.Serve
 		return absent
 	}
 	t, from := m.CustomMetadata, recordedUID(m)
+	// spec.controlPlanes lists previous clusters. Their owners had other UIDs, so the name decides.
 	moved := func(c commonv1alpha1.ControlPlaneAdoption) bool { return c.From == t[tagControlPlane] }
 	ownerMigrated := from != commonv1alpha1.AdoptionFromUnregistered && t[tagOwner] == id.owner && slices.ContainsFunc(s.ControlPlanes, moved)
 	switch {
@@ -142,7 +144,7 @@ func holds(mg *v1alpha1.BaoSecret, m *openbao.Metadata) bool {
 // ownerChanged reports whether the KV secret had an owner with another name, or none.
 func ownerChanged(m *openbao.Metadata, id identity) bool {
 	from := recordedUID(m)
-	return from == commonv1alpha1.AdoptionFromUnregistered || from != id.ownerUID && m.CustomMetadata[tagOwner] != id.owner
+	return from == commonv1alpha1.AdoptionFromUnregistered || (from != id.ownerUID && m.CustomMetadata[tagOwner] != id.owner)
 }
 
 // conflict returns the message for a KV secret of another owner, with the entry that gives the KV

@@ -38,55 +38,59 @@ func rotationOf(m *openbao.Metadata, tag string) (rotation, bool) {
 // fulfils reports whether this rotation satisfies a request. An empty field requests nothing, so a
 // BaoSecret that is created again without it keeps its values.
 func (r rotation) fulfils(request *v1alpha1.Rotation) bool {
-	return (request.Trigger == "" || request.Trigger == r.Trigger) && (request.ScheduledTime == nil || request.ScheduledTime.Equal(r.ScheduledTime))
+	triggerDone := request.Trigger == "" || request.Trigger == r.Trigger
+	scheduleDone := request.ScheduledTime == nil || request.ScheduledTime.Equal(r.ScheduledTime)
+	return triggerDone && scheduleDone
 }
 
-// rotationPlan has the changes of the custom metadata before and after the data is written.
+// rotationPlan has the changes of the custom metadata before and after the data is written. An
+// empty value removes a key.
 type rotationPlan struct {
-	// values is true if the generated values are replaced.
-	values        bool
+	// newValues is true if the generated values are replaced.
+	newValues     bool
 	before, after map[string]string
 }
 
-// rotate decides whether the generated values are replaced. alreadyWritten is true if an
+// planRotation decides whether the generated values are replaced. alreadyWritten is true if an
 // interrupted rotation has written the new values.
-func rotate(p v1alpha1.BaoSecretParameters, r kvSecret, owner identity, alreadyWritten bool) rotationPlan {
+func planRotation(p v1alpha1.BaoSecretParameters, secret kvSecret, owner identity, alreadyWritten bool) rotationPlan {
 	plan := rotationPlan{before: map[string]string{}, after: map[string]string{}}
-	if p.Rotation == nil || p.Rotation.Trigger == "" && p.Rotation.ScheduledTime == nil {
+	if p.Rotation == nil || (p.Rotation.Trigger == "" && p.Rotation.ScheduledTime == nil) {
 		return plan
 	}
-	last, ok := rotationOf(r.metadata, tagRotated)
+	last, ok := rotationOf(secret.metadata, tagRotated)
 	switch {
 	case ok && last.fulfils(p.Rotation):
 		plan.before[tagRotating] = ""
-	case r.version() == 0 || ownerChanged(r.metadata, owner):
+	case secret.version() == 0 || ownerChanged(secret.metadata, owner):
 		// New values, and the values of an adopted KV secret, are not rotated.
-		plan.before[tagRotating], plan.before[tagRotated] = "", newRotation(p.Rotation, max(r.version(), 1)).String()
+		plan.before[tagRotating], plan.before[tagRotated] = "", newRotation(p.Rotation, max(secret.version(), 1)).String()
 	case alreadyWritten:
-		plan.after[tagRotating], plan.after[tagRotated] = "", r.metadata.CustomMetadata[tagRotating]
+		plan.after[tagRotating], plan.after[tagRotated] = "", secret.metadata.CustomMetadata[tagRotating]
 	default:
-		next := newRotation(p.Rotation, r.version()+1).String()
-		plan.values = true
+		next := newRotation(p.Rotation, secret.version()+1).String()
+		plan.newValues = true
 		plan.before[tagRotating] = next
 		plan.after[tagRotating], plan.after[tagRotated] = "", next
 	}
 	return plan
 }
 
-// rotated reports whether an interrupted rotation has written its version: all generated values
-// differ from the previous version. If one of the versions cannot be read any more, it is true,
-// because a second rotation is worse than a missing one.
-func (e *external) rotated(ctx context.Context, p v1alpha1.BaoSecretParameters, r kvSecret) (bool, error) {
-	started, ok := rotationOf(r.metadata, tagRotating)
-	if !ok || p.Rotation == nil || !started.fulfils(p.Rotation) || r.version() < started.Version {
+// rotationWritten reports whether an interrupted rotation has written its version: all generated
+// values differ from the previous version. If one of the versions cannot be read any more, it is
+// true, because a second rotation is worse than a missing one.
+func (e *external) rotationWritten(ctx context.Context, p v1alpha1.BaoSecretParameters, secret kvSecret) (bool, error) {
+	started, ok := rotationOf(secret.metadata, tagRotating)
+	interrupted := ok && p.Rotation != nil && started.fulfils(p.Rotation)
+	if !interrupted || secret.version() < started.Version {
 		return false, nil
 	}
 	if started.Version <= 1 {
 		return true, nil
 	}
 	var versions [2]*openbao.Data
-	for i := range versions {
-		d, err := e.client.ReadData(ctx, e.mount, e.path, started.Version-1+i)
+	for i, version := range [2]int{started.Version - 1, started.Version} {
+		d, err := e.client.ReadData(ctx, e.mount, e.path, version)
 		if openbao.IsNotFound(err) || openbao.IsDeleted(err) {
 			return true, nil
 		}

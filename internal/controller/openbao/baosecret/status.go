@@ -20,9 +20,9 @@ import (
 )
 
 // reportStatus sets the status. If the KV secret does not exist, it keeps the version, which shows
-// that the KV secret existed. It reports the content of the KV secret only if this object holds the
-// KV secret or only observes it.
-func (e *external) reportStatus(mg *v1alpha1.BaoSecret, r kvSecret) {
+// that the KV secret existed. It reports the content of the KV secret only if the custom metadata
+// names this BaoSecret, or if the BaoSecret only observes.
+func (e *external) reportStatus(mg *v1alpha1.BaoSecret, secret kvSecret) {
 	o := v1alpha1.BaoSecretObservation{
 		KVVersion:      commonv1alpha1.KVVersion{Version: mg.Status.AtProvider.Version},
 		Mount:          e.mount,
@@ -33,35 +33,35 @@ func (e *external) reportStatus(mg *v1alpha1.BaoSecret, r kvSecret) {
 			Access: e.cfg.Server.Access, Server: e.cfg.ExternalAddress(), Namespace: ptr.Deref(e.cfg.Server.Namespace, ""), CABundle: e.client.CABundle(),
 		},
 	}
-	if m := r.metadata; m != nil {
+	if m := secret.metadata; m != nil {
 		if t := m.CustomMetadata; t[tagManagedBy] == managedBy {
 			namespace, name, _ := strings.Cut(t[tagOwner], "/")
 			o.RecordedOwner = commonv1alpha1.RecordedOwner{Namespace: namespace, Name: name, UID: t[tagOwnerUID], OtherCluster: t[tagControlPlane] != e.controlPlane}
 		}
 		if holds(mg, m) || setup.OnlyObserves(mg) {
-			reportContent(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, r)
+			reportContent(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, secret)
 		}
 	}
 	mg.Status.AtProvider = o
 }
 
-func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecretObservation, items []v1alpha1.DataItem, r kvSecret) {
-	if r.data != nil {
-		o.Version = int64(r.version())
+func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecretObservation, items []v1alpha1.DataItem, secret kvSecret) {
+	if secret.data != nil {
+		o.Version = int64(secret.version())
 		for _, i := range items {
-			if _, ok := r.data[i.Key]; ok {
+			if _, ok := secret.data[i.Key]; ok {
 				o.Keys = append(o.Keys, i.Key)
 			}
 		}
 		slices.Sort(o.Keys)
 	}
-	if v, ok := r.metadata.Current(); ok {
+	if v, ok := secret.metadata.Current(); ok {
 		o.CreatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 	}
-	if last, ok := rotationOf(r.metadata, tagRotated); ok && r.version() >= last.Version {
+	if last, ok := rotationOf(secret.metadata, tagRotated); ok && secret.version() >= last.Version {
 		o.RotationTrigger, o.RotationScheduledTime = last.Trigger, last.ScheduledTime
 		// Version 1 is not a rotation. If the server has pruned the version, keep the known time.
-		if v, ok := r.metadata.Versions[last.Version]; ok && last.Version > 1 {
+		if v, ok := secret.metadata.Versions[last.Version]; ok && last.Version > 1 {
 			o.RotatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 		} else if previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime) {
 			o.RotatedTime = previous.RotatedTime

@@ -80,11 +80,11 @@ func (v values) text(key string) (string, bool) { return (&openbao.Data{Values: 
 func (v values) generated(i v1alpha1.DataItem) (string, error) {
 	current, _ := v.text(i.Key)
 	_, exists := v.current[i.Key]
-	switch {
-	case v.rotate: // Always generate a new value.
-	case current != "":
+	if current != "" && !v.rotate {
 		return current, nil
-	case (exists || slices.Contains(v.lost, i.Key)) && !v.recreate:
+	}
+	hadValue := exists || slices.Contains(v.lost, i.Key)
+	if hadValue && !v.rotate && !v.recreate {
 		err := fmt.Errorf("generated key %q was removed from the KV secret, or is not a string: restore an earlier version, rotate the KV secret, "+
 			"or ask an administrator to allow a new value with recreate in spec.adoptions of the provider config", i.Key)
 		return "", connect.WithReason(err, v1alpha1.ReasonDataLost)
