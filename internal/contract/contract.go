@@ -224,10 +224,9 @@ func (f *findings) result() Result {
 	}
 
 	r.MissingCount, r.ViolationCount, r.WarningCount = len(r.Missing), len(r.Violations), len(r.Warnings)
-	truncate(&r.Missing, &r.Truncated)
-	truncate(&r.Violations, &r.Truncated)
-	truncate(&r.Warnings, &r.Truncated)
-	truncate(&r.Certificates, &r.Truncated)
+	r.Truncated = max(r.MissingCount, r.ViolationCount, r.WarningCount, len(r.Certificates)) > MaxFindings
+	r.Missing, r.Violations = truncate(r.Missing), truncate(r.Violations)
+	r.Warnings, r.Certificates = truncate(r.Warnings), truncate(r.Certificates)
 	return r
 }
 
@@ -240,9 +239,9 @@ func sorted(v []Violation) []Violation {
 	return slices.Compact(v)
 }
 
-func truncate[T any](list *[]T, truncated *bool) {
-	if len(*list) > MaxFindings {
-		*list = slices.Clip((*list)[:MaxFindings])
-		*truncated = true
+func truncate[T any](list []T) []T {
+	if len(list) > MaxFindings {
+		return slices.Clip(list[:MaxFindings])
 	}
+	return list
 }

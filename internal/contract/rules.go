@@ -123,6 +123,7 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		return nil, f
 	}
 
+	// Compile only now, when the cost of all patterns is known to be within the limit.
 	for i, r := range compiled {
 		if r.Pattern == "" {
 			continue
@@ -150,9 +151,7 @@ func checkLengths(f *findings, key string, r Rule) {
 }
 
 func checkFormatRule(f *findings, key string, r Rule) {
-	switch r.Format {
-	case "", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS:
-	default:
+	if !slices.Contains([]string{"", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS}, r.Format) {
 		f.specViolation(key, RuleFormat, ReasonInvalidSpec)
 	}
 	if r.TLS != nil && (r.Format != FormatTLS || !validTLS(r.TLS, r.Name)) {
@@ -200,7 +199,7 @@ func instructions(re *syntax.Regexp) int64 {
 	case syntax.OpRepeat:
 		times := max(re.Max, re.Min+1) // Max is -1 if there is no maximum.
 		n = n*int64(times) + 1
-	default:
+	default: // Other operators add nothing.
 	}
 	return n
 }

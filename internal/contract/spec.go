@@ -121,7 +121,7 @@ func (s Spec) Check() Result {
 		f.specViolation("", RuleWorkloadRefs, ReasonInvalidSpec)
 	}
 	switch s.InjectionMode {
-	case "", "Disabled":
+	case "", "Disabled": // Always valid.
 	case InjectionEnvVars:
 		if !s.injectable() {
 			f.specViolation("", RuleInjection, ReasonInvalidSpec)
@@ -139,9 +139,10 @@ func (s Spec) Check() Result {
 		f.specViolation("", RuleRotatedAtAnnotation, ReasonInvalidSpec)
 	}
 	// A required check must be configured.
-	if s.Policy.RequireExternalSecretReady && s.ExternalSecret == "" ||
-		s.Policy.RequireWorkloadReference && len(s.Workloads) == 0 ||
-		s.Policy.RequireRotationPolicy && s.MaxAge == nil {
+	lacksExternalSecret := s.Policy.RequireExternalSecretReady && s.ExternalSecret == ""
+	lacksWorkloads := s.Policy.RequireWorkloadReference && len(s.Workloads) == 0
+	lacksMaxAge := s.Policy.RequireRotationPolicy && s.MaxAge == nil
+	if lacksExternalSecret || lacksWorkloads || lacksMaxAge {
 		f.specViolation("", RulePolicy, ReasonInvalidSpec)
 	}
 	return f.result()
@@ -151,7 +152,8 @@ func (s Spec) Check() Result {
 // named, so that no other container gets the Secret.
 func (s Spec) injectable() bool {
 	unsupported := func(w Workload) bool {
-		return w.APIVersion != "apps/v1" || len(w.Containers) == 0 || w.IncludeInitContainers || w.Consumption == ConsumptionEnvFrom
+		namesMainContainers := len(w.Containers) > 0 && !w.IncludeInitContainers
+		return w.APIVersion != "apps/v1" || !namesMainContainers || w.Consumption == ConsumptionEnvFrom
 	}
 	notPortable := func(r Rule) bool { return !PortableVariable(r.Variable()) }
 	return len(s.Workloads) > 0 && !slices.ContainsFunc(s.Workloads, unsupported) && !slices.ContainsFunc(s.Rules, notPortable)
@@ -164,25 +166,24 @@ func validWorkloads(workloads []Workload) bool {
 	seen := map[[3]string]bool{}
 	for _, w := range workloads {
 		id := [3]string{w.APIVersion, w.Kind, w.Name}
-		if seen[id] || !slices.Contains(workloadKinds[w.APIVersion], w.Kind) || !validName(w.Name) || len(w.Containers) > MaxContainers {
+		if seen[id] || !validWorkload(w) {
 			return false
 		}
 		seen[id] = true
-
-		switch w.Consumption {
-		case "", ConsumptionAny, ConsumptionEnvFrom, ConsumptionEnvVars:
-		default:
-			return false
-		}
-		containers := map[string]bool{}
-		for _, c := range w.Containers {
-			if c == "" || containers[c] {
-				return false
-			}
-			containers[c] = true
-		}
 	}
 	return true
+}
+
+func validWorkload(w Workload) bool {
+	if !slices.Contains(workloadKinds[w.APIVersion], w.Kind) || !validName(w.Name) || len(w.Containers) > MaxContainers {
+		return false
+	}
+	for i, name := range w.Containers {
+		if repeated := slices.Contains(w.Containers[:i], name); name == "" || repeated {
+			return false
+		}
+	}
+	return slices.Contains([]string{"", ConsumptionAny, ConsumptionEnvFrom, ConsumptionEnvVars}, w.Consumption)
 }
 
 func validName(name string) bool { return len(content.IsDNS1123Subdomain(name)) == 0 }

@@ -3,6 +3,7 @@ package contract
 import (
 	"bytes"
 	"encoding/base64"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -32,7 +33,7 @@ func (f *findings) checkPlainText(r Rule, value []byte) {
 
 	// Newlines at the end of PEM, and white space and quotes around JSON, belong to the syntax.
 	_, isPEM := parsePEM(value)
-	if isPEM || r.Format == FormatPEM || r.Format == FormatTLS || r.Format == FormatJSON {
+	if isPEM || slices.Contains([]string{FormatPEM, FormatTLS, FormatJSON}, r.Format) {
 		return
 	}
 

@@ -62,36 +62,35 @@ func (f *findings) checkTLS(r Rule, value []byte, readable, data map[string][]by
 		return
 	}
 
-	reason = ReasonTLSPrivateKeyMissing
+	keyReason := ReasonTLSPrivateKeyMissing
 	if key, ok := readable[privateKeyName(r)]; ok {
-		reason = matchKey(certs, key)
+		keyReason = matchKey(certs, key)
 	} else if _, ok := data[privateKeyName(r)]; ok {
-		reason = ReasonNone // It is too large, which readableValues reports.
+		keyReason = ReasonNone // It is too large, which readableValues reports.
 	}
-	if reason != ReasonNone {
-		f.violation(r.Name, RuleTLS, reason)
+	if keyReason != ReasonNone {
+		f.violation(r.Name, RuleTLS, keyReason)
 	}
-	f.checkChain(r.Name, certs, options, now, reason != ReasonTLSLeafNotFirst)
+	f.checkChain(r.Name, certs, options, now, keyReason != ReasonTLSLeafNotFirst)
 }
 
 func validTLS(t *v1alpha1.TLSRule, name string) bool {
 	if t.WarningDays < 0 || t.WarningDays > maxWarningDays {
 		return false
 	}
-	switch t.Use {
-	case TLSCA:
+	if t.Use == TLSCA {
 		return len(t.HostNames) == 0 // PrivateKey is ignored, because it has a default.
-	case "", TLSServer:
-	default:
-		return false
 	}
-	if t.PrivateKey != "" && (!ValidKey(t.PrivateKey) || t.PrivateKey == name) || len(t.HostNames) > maxHostNames {
-		return false
-	}
-	return !slices.ContainsFunc(t.HostNames, func(h string) bool {
-		_, err := netip.ParseAddr(h)
-		return err != nil && len(validation.IsDNS1123SubdomainWithUnderscore(strings.ToLower(strings.TrimPrefix(h, "*.")))) > 0
-	})
+	isServer := t.Use == "" || t.Use == TLSServer
+	keyValid := t.PrivateKey == "" || (ValidKey(t.PrivateKey) && t.PrivateKey != name)
+	hostsValid := len(t.HostNames) <= maxHostNames && !slices.ContainsFunc(t.HostNames, invalidHost)
+	return isServer && keyValid && hostsValid
+}
+
+// invalidHost reports whether a host is neither an IP address nor a DNS name or wildcard.
+func invalidHost(host string) bool {
+	_, err := netip.ParseAddr(host)
+	return err != nil && len(validation.IsDNS1123SubdomainWithUnderscore(strings.ToLower(strings.TrimPrefix(host, "*.")))) > 0
 }
 
 // privateKeyName returns the Secret key that has the private key, or "" if the rule needs none.
@@ -144,7 +143,7 @@ func (f *findings) checkChain(key string, certs []*x509.Certificate, options v1a
 
 	if leaf.IsCA && slices.ContainsFunc(certs, func(c *x509.Certificate) bool { return !c.IsCA }) {
 		f.violation(key, RuleTLS, ReasonTLSLeafNotFirst)
-		leafFirst = false
+		return
 	}
 	if !leafFirst {
 		return
@@ -245,7 +244,10 @@ func publicKey(value []byte) (crypto.PublicKey, bool) {
 	if ok && len(blocks) == 2 && blocks[0].Type == "EC PARAMETERS" {
 		blocks = blocks[1:]
 	}
-	if !ok || len(blocks) != 1 || len(blocks[0].Bytes) > maxPrivateKeyBytes || len(blocks[0].Headers) > 0 {
+	if !ok || len(blocks) != 1 {
+		return nil, false
+	}
+	if encrypted := len(blocks[0].Headers) > 0; encrypted || len(blocks[0].Bytes) > maxPrivateKeyBytes {
 		return nil, false
 	}
 

@@ -136,9 +136,13 @@ func SameResponse(tb testing.TB, f fnv1.FunctionRunnerServiceServer, namespaced 
 		}
 		got.Results = slices.Delete(got.GetResults(), i, i+1)
 	}
-	if required := got.GetRequirements().GetResources(); required["claim"] == nil {
+	// Only the response for a claim requires the claim. Remove that before the comparison.
+	required := got.GetRequirements().GetResources()
+	claimRequired := required["claim"] != nil
+	delete(required, "claim")
+	if !claimRequired {
 		tb.Error("with a claim: the claim is not required")
-	} else if delete(required, "claim"); len(required) == 0 {
+	} else if len(required) == 0 {
 		got.Requirements = nil
 	}
 	if !proto.Equal(want, got) { // Much faster than cmp.Diff.

@@ -26,9 +26,12 @@ const annotationPaused = "crossplane.io/paused"
 // calls the function again with the claim.
 func RequireClaim(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) (fetched bool, err error) {
 	xr := req.GetObserved().GetComposite().GetResource()
-	m, err := identityOf(xr)
-	if err != nil || m.Namespace != "" {
-		return err == nil, err
+	m, err := metadataOf(xr)
+	if err != nil {
+		return false, err
+	}
+	if m.Namespace != "" {
+		return true, nil // A namespaced composite resource has no claim.
 	}
 	ref, err := claimRefOf(xr)
 	if err != nil {
@@ -98,7 +101,7 @@ func claimRefOf(xr *structpb.Struct) (reference, error) {
 	case ref == nil:
 		return reference{}, errors.New("spec.claimRef: required for a cluster-scoped composite resource, " +
 			"because composed resources are in the namespace of the claim")
-	case ref.APIVersion == "" || ref.Kind == "" || ref.Namespace == "" || ref.Name == "":
+	case slices.Contains([]string{ref.APIVersion, ref.Kind, ref.Namespace, ref.Name}, ""):
 		return reference{}, errors.New("spec.claimRef: must have apiVersion, kind, namespace and name")
 	case ref.groupKind().Group != groupKindOf(xr).Group:
 		// A claim always has the same group. The function must not read other kinds, such as

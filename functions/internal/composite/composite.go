@@ -95,7 +95,7 @@ func (c *Composition) SetConditions(rsp *fnv1.RunFunctionResponse) {
 			set = response.ConditionTrue
 		case corev1.ConditionFalse:
 			set = response.ConditionFalse
-		case corev1.ConditionUnknown:
+		case corev1.ConditionUnknown: // The default above.
 		}
 		o := set(rsp, cond.Type, cond.Reason).TargetCompositeAndClaim()
 		if cond.Message != "" {

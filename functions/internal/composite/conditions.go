@@ -41,13 +41,7 @@ func False(conditionType, reason, format string, args ...any) Condition {
 // all are True, it returns Available.
 func FirstNotTrue(conditionType, name string, observed Conditions, types ...xpv2.ConditionType) Condition {
 	for _, ct := range types {
-		c, ok := observed.Get(ct)
-		if !ok || ct == xpv2.TypeSynced && c.Status != corev1.ConditionTrue {
-			// Some errors, for example an unreachable server, are only reported in Ready.
-			if r, current := observed.Get(xpv2.TypeReady); current && r.Status != corev1.ConditionTrue && r.Reason != "" && r.Reason != xpv2.ReasonCreating {
-				c, ok = r, true
-			}
-		}
+		c, ok := conditionOrFailure(observed, ct)
 		switch {
 		case !ok:
 			return Waiting(conditionType, "Waiting for %s to report %s for its current spec.", name, ct)
@@ -66,6 +60,20 @@ func FirstNotTrue(conditionType, name string, observed Conditions, types ...xpv2
 		return Condition{Type: conditionType, Status: status, Reason: string(c.Reason), Message: c.Message}
 	}
 	return Available(conditionType)
+}
+
+// conditionOrFailure returns a condition, and reports whether it is current. If that condition
+// explains nothing and Ready has a failure, it returns Ready instead. Some errors, for example an
+// unreachable server, are only reported there.
+func conditionOrFailure(observed Conditions, ct xpv2.ConditionType) (xpv2.Condition, bool) {
+	c, current := observed.Get(ct)
+	unexplained := !current || (ct == xpv2.TypeSynced && c.Status != corev1.ConditionTrue)
+	ready, readyCurrent := observed.Get(xpv2.TypeReady)
+	failed := ready.Status != corev1.ConditionTrue && ready.Reason != "" && ready.Reason != xpv2.ReasonCreating
+	if unexplained && readyCurrent && failed {
+		return ready, true
+	}
+	return c, current
 }
 
 // Cause returns the condition that explains why a composite resource is not ready: the first that a

@@ -45,7 +45,7 @@ func (f *Function) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) 
 	rsp := response.To(req, MinTTL)
 	if err := f.compose(req, rsp); err != nil {
 		// Users of a claim do not see the events of the composite resource.
-		if m, identityErr := identityOf(req.GetObserved().GetComposite().GetResource()); identityErr == nil && m.Namespace == "" {
+		if m, metadataErr := metadataOf(req.GetObserved().GetComposite().GetResource()); metadataErr == nil && m.Namespace == "" {
 			response.Warning(rsp, err).TargetCompositeAndClaim()
 		}
 		response.Fatal(rsp, err)
@@ -93,7 +93,7 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 	}
 	c.SetConditions(rsp)
 	rsp.Meta.Ttl = durationpb.New(c.ttl(in, f.Now()))
-	m, err := identityOf(in.Composite)
+	m, err := metadataOf(in.Composite)
 	if err != nil {
 		return err
 	}

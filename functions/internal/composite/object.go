@@ -2,7 +2,6 @@ package composite
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/types/known/structpb"
@@ -33,15 +32,13 @@ func Observe[Spec, Status any](s Subject, observed map[string]*structpb.Struct, 
 	err := Decode(resource, o)
 	switch {
 	case err != nil:
-	case o.Kind != kind:
-		err = fmt.Errorf("kind: must be %s", kind)
-	case o.Metadata.Name == "":
-		err = errors.New("metadata.name: required")
-	case o.Metadata.Namespace != s.Namespace:
-		err = fmt.Errorf("metadata.namespace: must be %q", s.Namespace)
-	}
-	if err != nil {
 		return nil, fmt.Errorf("observed resource %q: %w", name, err)
+	case o.Kind != kind:
+		return nil, fmt.Errorf("observed resource %q: kind: must be %s", name, kind)
+	case o.Metadata.Name == "":
+		return nil, fmt.Errorf("observed resource %q: metadata.name: required", name)
+	case o.Metadata.Namespace != s.Namespace:
+		return nil, fmt.Errorf("observed resource %q: metadata.namespace: must be %q", name, s.Namespace)
 	}
 	return o, nil
 }

@@ -46,19 +46,18 @@ func statusOf(obj *structpb.Struct) xpv2.ManagedResourceStatus {
 // differsFrom reports whether a status has a different condition of this type.
 func (d Condition) differsFrom(s xpv2.ConditionedStatus) bool {
 	current := s.GetCondition(xpv2.ConditionType(d.Type))
-	return current.Reason != "" && (current.Status != d.Status || string(current.Reason) != d.Reason || current.Message != d.Message)
+	exists := current.Reason != ""
+	same := current.Status == d.Status && string(current.Reason) == d.Reason && current.Message == d.Message
+	return exists && !same
 }
 
 // PreviousStatus returns the status that an earlier call wrote, without Crossplane's own fields.
 func PreviousStatus(xr *structpb.Struct, subject Subject) map[string]any {
-	out := map[string]any{}
-	for k, v := range xr.GetFields()["status"].GetStructValue().AsMap() {
-		switch k {
-		case "conditions", "crossplane", "claimConditionTypes", "connectionDetails":
-		default:
-			out[k] = v
-		}
+	out := xr.GetFields()["status"].GetStructValue().AsMap()
+	for _, field := range []string{"conditions", "crossplane", "claimConditionTypes", "connectionDetails"} {
+		delete(out, field)
 	}
+	// Do not report a generation of the claim whose spec the composite resource does not have.
 	if g, ok := out["observedGeneration"].(float64); ok && subject.Previous(int64(g)) == 0 {
 		delete(out, "observedGeneration")
 	}

@@ -60,7 +60,7 @@ type Subject struct {
 // SubjectOf returns the subject of a composite resource. Required must have the claim of a
 // cluster-scoped one, see RequireClaim.
 func SubjectOf(xr *structpb.Struct, required map[string][]*structpb.Struct) (Subject, error) {
-	m, err := identityOf(xr)
+	m, err := metadataOf(xr)
 	if err != nil {
 		return Subject{}, err
 	}
@@ -81,20 +81,21 @@ func (s Subject) Previous(observed int64) int64 {
 	return observed
 }
 
-// identityOf returns the metadata of a composite resource.
-func identityOf(xr *structpb.Struct) (Meta, error) {
+// metadataOf returns the metadata of a composite resource.
+func metadataOf(xr *structpb.Struct) (Meta, error) {
 	out := struct {
 		Metadata Meta `json:"metadata"`
 	}{}
 	err := Decode(Pick(xr, "metadata"), &out)
 	switch m := out.Metadata; {
 	case err != nil:
+		return m, err
 	case m.Name == "":
-		err = errors.New("metadata.name: required")
+		return m, errors.New("metadata.name: required")
 	case m.UID == "":
-		err = errors.New("metadata.uid: required")
+		return m, errors.New("metadata.uid: required")
 	}
-	return out.Metadata, err
+	return out.Metadata, nil
 }
 
 // Pick returns an object with only the named fields.

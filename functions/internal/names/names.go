@@ -90,7 +90,7 @@ func hash(parts ...string) string {
 func Service(name string) string {
 	const prefix = "s-"
 	folded := strings.ReplaceAll(name, ".", "-")
-	if folded == name && len(name) <= maxLabel && name[0] >= 'a' && name[0] <= 'z' {
+	if folded == name && len(name) <= maxLabel && isLowerLetter(rune(name[0])) {
 		return name
 	}
 	return cut(prefix+folded, maxLabel-hashLength-1) + "-" + hash(name)
@@ -99,9 +99,11 @@ func Service(name string) string {
 // Readable returns a dash and the lower-case letters and digits of a name, or an empty string. It
 // makes names of composed resources easier to recognise.
 func Readable(name string) string {
-	kept := strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	kept := strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !isLowerLetter(r) && (r < '0' || r > '9') })
 	if len(kept) == 0 {
 		return ""
 	}
 	return "-" + strings.Join(kept, "-")
 }
+
+func isLowerLetter(r rune) bool { return r >= 'a' && r <= 'z' }

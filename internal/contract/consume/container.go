@@ -38,6 +38,7 @@ func (c *container) check(target Target) {
 		case source == sourceOptional:
 			c.add(contract.ReasonOptionalReferenceNotAllowed, ".env[%s]", variable)
 		case source == sourceSecret:
+			continue // The variable is correct.
 		case mode == contract.ConsumptionEnvVars || variable != r.Name:
 			if r.IsRequired() {
 				c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", variable)
@@ -48,11 +49,9 @@ func (c *container) check(target Target) {
 	}
 
 	switch mode {
-	case contract.ConsumptionEnvFrom:
-		c.envFrom(target, envFrom, true)
-	case contract.ConsumptionAny:
-		c.envFrom(target, envFrom, false)
-	case contract.ConsumptionEnvVars:
+	case contract.ConsumptionEnvFrom, contract.ConsumptionAny:
+		c.checkEnvFrom(target, envFrom)
+	case contract.ConsumptionEnvVars: // The loop has checked all variables.
 	default:
 		c.add(contract.ReasonUnsupportedConsumptionMode, "")
 	}
@@ -66,7 +65,7 @@ func (c *container) source(secret string, r contract.Rule, variable string) vari
 		if e.Name != variable {
 			continue
 		}
-		if e.ValueFrom == nil || e.ValueFrom.SecretKeyRef == nil || e.ValueFrom.SecretKeyRef.Name != secret || e.ValueFrom.SecretKeyRef.Key != r.Name {
+		if !refersToKey(e, secret, r.Name) {
 			return sourceOther
 		}
 		source = max(source, sourceSecret)
@@ -77,42 +76,31 @@ func (c *container) source(secret string, r contract.Rule, variable string) vari
 	return source
 }
 
-// envFrom checks that an envFrom with the Secret sets the keys of the rules. It must exist if a key
-// is required, or always.
-func (c *container) envFrom(target Target, rules []contract.Rule, always bool) {
+// checkEnvFrom checks that an envFrom with the Secret sets the keys of the rules. It must exist if a
+// key is required, or if the consumption mode is EnvFrom.
+func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 	required := slices.ContainsFunc(rules, contract.Rule.IsRequired)
-	last, strict, prefixed := -1, false, -1
+	last, lastPrefixed := -1, -1 // Indexes of the last envFrom with the Secret, without and with a prefix.
+	allOptional := true
 	for i, source := range c.EnvFrom {
-		switch {
-		case source.SecretRef == nil || source.SecretRef.Name != target.Secret:
-		case source.Prefix != "":
-			prefixed = i
-		default:
-			last = i
-			strict = strict || !isTrue(source.SecretRef.Optional)
+		if source.SecretRef == nil || source.SecretRef.Name != target.Secret {
+			continue
 		}
+		if source.Prefix != "" {
+			lastPrefixed = i
+			continue
+		}
+		last = i
+		allOptional = allOptional && isTrue(source.SecretRef.Optional)
 	}
-
 	if last < 0 {
-		switch mount := c.mount(target.Secret); {
-		case !required && !always:
-		case prefixed >= 0:
-			c.add(contract.ReasonUnsupportedConsumptionMode, ".envFrom[%d].prefix", prefixed)
-		case mount >= 0:
-			c.add(contract.ReasonUnsupportedConsumptionMode, ".volumeMounts[%d]", mount)
-		case always:
-			c.add(contract.ReasonRequiredReferenceMissing, ".envFrom")
-		default:
-			for _, r := range rules {
-				if r.IsRequired() {
-					c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", r.Variable())
-				}
-			}
+		if required || target.Consumption == contract.ConsumptionEnvFrom {
+			c.reportMissingEnvFrom(target, rules, lastPrefixed)
 		}
 		return
 	}
 
-	if required && !strict {
+	if required && allOptional {
 		c.add(contract.ReasonOptionalReferenceNotAllowed, ".envFrom[%d].secretRef.optional", last)
 	}
 	for _, r := range rules {
@@ -120,6 +108,7 @@ func (c *container) envFrom(target Target, rules []contract.Rule, always bool) {
 			c.add(contract.ReasonKeyNotPortable, ".envFrom[%d][%s]", last, r.Name)
 		}
 	}
+	// A later envFrom takes precedence, and its keys are not known here.
 	for i, source := range c.EnvFrom[last+1:] {
 		overrides := func(r contract.Rule) bool {
 			return len(r.Name) > len(source.Prefix) && strings.HasPrefix(r.Name, source.Prefix)
@@ -130,8 +119,26 @@ func (c *container) envFrom(target Target, rules []contract.Rule, always bool) {
 	}
 }
 
-// mount returns the index of the volume mount with the Secret, or -1.
-func (c *container) mount(secret string) int {
+// reportMissingEnvFrom adds the most specific findings for a container without a usable envFrom.
+func (c *container) reportMissingEnvFrom(target Target, rules []contract.Rule, lastPrefixed int) {
+	switch mount := c.mountIndex(target.Secret); {
+	case lastPrefixed >= 0:
+		c.add(contract.ReasonUnsupportedConsumptionMode, ".envFrom[%d].prefix", lastPrefixed)
+	case mount >= 0:
+		c.add(contract.ReasonUnsupportedConsumptionMode, ".volumeMounts[%d]", mount)
+	case target.Consumption == contract.ConsumptionEnvFrom:
+		c.add(contract.ReasonRequiredReferenceMissing, ".envFrom")
+	default:
+		for _, r := range rules {
+			if r.IsRequired() {
+				c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", r.Variable())
+			}
+		}
+	}
+}
+
+// mountIndex returns the index of the volume mount with the Secret, or -1.
+func (c *container) mountIndex(secret string) int {
 	return slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
 		return slices.ContainsFunc(c.volumes, func(v corev1.Volume) bool { return v.Name == m.Name && len(sources(v, secret)) > 0 })
 	})

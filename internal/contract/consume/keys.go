@@ -10,11 +10,15 @@ import (
 
 // HasVariable reports whether a container gets a key of a Secret as an environment variable.
 func HasVariable(c corev1.Container, secret, key string) bool {
-	return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool {
-		return e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil && e.ValueFrom.SecretKeyRef.Name == secret && e.ValueFrom.SecretKeyRef.Key == key
-	}) || slices.ContainsFunc(c.EnvFrom, func(s corev1.EnvFromSource) bool {
-		return s.SecretRef != nil && s.SecretRef.Name == secret
-	})
+	return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return refersToKey(e, secret, key) }) ||
+		slices.ContainsFunc(c.EnvFrom, func(s corev1.EnvFromSource) bool { return s.SecretRef != nil && s.SecretRef.Name == secret })
+}
+
+func refersToKey(e corev1.EnvVar, secret, key string) bool {
+	if e.ValueFrom == nil || e.ValueFrom.SecretKeyRef == nil {
+		return false
+	}
+	return e.ValueFrom.SecretKeyRef.Name == secret && e.ValueFrom.SecretKeyRef.Key == key
 }
 
 // HasFile reports whether a container of a pod gets a key of a Secret as a file.

@@ -32,12 +32,12 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 	u := &uses{target: target, list: []Use{}}
 	for i, s := range pod.ImagePullSecrets {
 		if s.Name == target.Secret {
-			u.add(fmt.Sprintf("imagePullSecrets[%d]", i), FormImagePullSecret, false)
+			u.add(fmt.Sprintf("imagePullSecrets[%d]", i), FormImagePullSecret)
 		}
 	}
 	for i, v := range pod.Volumes {
 		for _, s := range sources(v, target.Secret) {
-			u.add(element("volumes", i, v.Name)+s.path, s.form, false, u.volumeProblems(s)...)
+			u.add(element("volumes", i, v.Name)+s.path, s.form, u.volumeProblems(s)...)
 		}
 	}
 
@@ -69,7 +69,9 @@ type uses struct {
 	list   []Use
 }
 
-func (u *uses) add(path string, form string, needsRestart bool, reasons ...contract.Reason) {
+func (u *uses) add(path string, form string, reasons ...contract.Reason) {
+	// The kubelet does not update variables and subPath mounts of a running container.
+	needsRestart := form == FormEnv || form == FormEnvFrom || form == FormSubPath
 	slices.Sort(reasons)
 	u.list = append(u.list, Use{Path: path, Form: form, NeedsRestart: needsRestart, Reasons: slices.Compact(reasons)})
 }
@@ -87,7 +89,7 @@ func (u *uses) addContainer(c *container) {
 		if u.absent(ref.Key) {
 			reasons = append(reasons, contract.ReasonKeyNotFound)
 		}
-		u.add(c.path+element(".env", i, e.Name), FormEnv, true, reasons...)
+		u.add(c.path+element(".env", i, e.Name), FormEnv, reasons...)
 	}
 
 	for i, source := range c.EnvFrom {
@@ -95,13 +97,13 @@ func (u *uses) addContainer(c *container) {
 			continue
 		}
 		var reasons []contract.Reason
-		if isTrue(source.SecretRef.Optional) && u.anyRequired(func(contract.Rule) bool { return true }) {
+		if isTrue(source.SecretRef.Optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired) {
 			reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
 		}
 		if u.anyRequired(func(r contract.Rule) bool { return !contract.PortableVariable(source.Prefix + r.Name) }) {
 			reasons = append(reasons, contract.ReasonKeyNotPortable)
 		}
-		u.add(fmt.Sprintf("%s.envFrom[%d]", c.path, i), FormEnvFrom, true, reasons...)
+		u.add(fmt.Sprintf("%s.envFrom[%d]", c.path, i), FormEnvFrom, reasons...)
 	}
 
 	for i, m := range c.VolumeMounts {
@@ -116,14 +118,14 @@ func (u *uses) addContainer(c *container) {
 		if m.SubPath != "" && !u.hasPath(c.volumes[at], m.SubPath) {
 			reasons = append(reasons, contract.ReasonKeyNotFound)
 		}
-		u.add(fmt.Sprintf("%s.volumeMounts[%d]", c.path, i), FormSubPath, true, reasons...)
+		u.add(fmt.Sprintf("%s.volumeMounts[%d]", c.path, i), FormSubPath, reasons...)
 	}
 }
 
 // volumeProblems returns the reasons why a volume may not deliver the keys of the Secret.
 func (u *uses) volumeProblems(s source) []contract.Reason {
 	var reasons []contract.Reason
-	if isTrue(s.optional) && u.anyRequired(func(contract.Rule) bool { return true }) {
+	if isTrue(s.optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired) {
 		reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
 	}
 	listed := func(key string) bool {
@@ -141,7 +143,7 @@ func (u *uses) volumeProblems(s source) []contract.Reason {
 // hasPath reports whether a volume can have a file or directory at a path.
 func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	if v.Projected != nil && len(v.Projected.Sources) > 1 {
-		return true
+		return true // Another source may have the path.
 	}
 	subPath = path.Clean(subPath)
 	if subPath == "." {

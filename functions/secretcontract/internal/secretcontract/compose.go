@@ -136,18 +136,25 @@ func resultConditions(c *check, provisioned composite.Condition) []composite.Con
 	for _, t := range copiedConditions {
 		result := c.Status.GetCondition(t)
 		condition := composite.Condition{Type: string(t), Status: result.Status, Reason: string(result.Reason), Message: result.Message}
-		switch {
-		case t != secretsv1alpha1.TypeSatisfied || provisioned.Status == corev1.ConditionTrue:
-		case condition.Status == corev1.ConditionTrue:
-			// The Secret matches the rules, but does not have the current data of the provision.
-			condition.Status, condition.Reason, condition.Message = provisioned.Status, provisioned.Reason, provisioned.Message
-		case slices.Contains(undelivered, condition.Reason) && provisioned.Reason != v1alpha1.ReasonWaiting:
-			// The condition Provisioned has the cause for the missing Secret.
-			condition.Reason, condition.Message = provisioned.Reason, provisioned.Message
+		if t == secretsv1alpha1.TypeSatisfied && provisioned.Status != corev1.ConditionTrue {
+			condition = withProvisionCause(condition, provisioned)
 		}
 		out = append(out, condition)
 	}
 	return out
+}
+
+// withProvisionCause returns the condition Satisfied of a contract that is not Provisioned.
+func withProvisionCause(satisfied, provisioned composite.Condition) composite.Condition {
+	switch {
+	case satisfied.Status == corev1.ConditionTrue:
+		// The Secret matches the rules, but does not have the current data of the provision.
+		satisfied.Status, satisfied.Reason, satisfied.Message = provisioned.Status, provisioned.Reason, provisioned.Message
+	case slices.Contains(undelivered, satisfied.Reason) && provisioned.Reason != v1alpha1.ReasonWaiting:
+		// The condition Provisioned has the cause for the missing Secret.
+		satisfied.Reason, satisfied.Message = provisioned.Reason, provisioned.Message
+	}
+	return satisfied
 }
 
 // resultStatus returns the status of a contract whose check has a result.
@@ -164,10 +171,11 @@ func resultStatus(b *composite.Builder, p *provision) map[string]any {
 // unknownConditions returns the conditions of a contract whose check has no result.
 func unknownConditions(c *check, subject composite.Subject) []composite.Condition {
 	message := "The provider has not checked this generation yet."
+	drifted := c.Exists && c.Metadata.DeletionTimestamp == "" && !c.UpToDate
 	switch {
 	case paused(c):
 		message = c.String() + " is paused: remove its annotation crossplane.io/paused or its managementPolicies."
-	case c.Exists && c.Metadata.DeletionTimestamp == "" && !c.UpToDate && c.Spec.ForProvider.ContractGeneration == subject.Generation:
+	case drifted && c.Spec.ForProvider.ContractGeneration == subject.Generation:
 		message = c.String() + " has another spec than this contract, because a user or controller has changed it. Delete it, so that it is created again."
 	}
 	out := make([]composite.Condition, 0, len(copiedConditions))

@@ -87,7 +87,7 @@ func (p *provision) validate(in v1alpha1.SecretContractSpec) error {
 		switch {
 		case !slices.Contains(p.requiredKeys, k.Name):
 			return fmt.Errorf("spec.provision.keys[%d].name: must be one of requiredKeys", i)
-		case (k.Value == nil) == (k.Generate == nil):
+		case k.Value == nil && k.Generate == nil, k.Value != nil && k.Generate != nil:
 			return fmt.Errorf("spec.provision.keys[%d]: set exactly one of value and generate", i)
 		}
 	}
@@ -113,7 +113,8 @@ func (p *provision) compose(result xpv2.ConditionedStatus) composite.Condition {
 	store, storeReady := p.composeStore()
 	// Wait until this contract owns the KV secret. Otherwise, a shared store could deliver that of
 	// another owner.
-	if p.ExternalSecret.Exists || p.BaoSecret.Ready() && storeReady && available {
+	deliverable := p.BaoSecret.Ready() && storeReady && available
+	if p.ExternalSecret.Exists || deliverable {
 		p.ComposeExternalSecret(p.SelectStore(store, storeReady), p.KV().KVVersion, nil)
 	}
 
@@ -127,6 +128,9 @@ func (p *provision) compose(result xpv2.ConditionedStatus) composite.Condition {
 		return stored
 	case !storeReady && !p.ExternalSecret.Exists:
 		return p.store.NamespaceCondition(ct)
+	}
+	// Only the delivery is left. Two of its states get a more precise message.
+	switch {
 	case p.ExternalSecret.Exists && p.ExternalSecret.Conditions.None():
 		delivered.Message = fmt.Sprintf("External Secrets has not processed the current spec of %s yet.", p.ExternalSecret)
 	case !storeReady && p.ExternalSecret.Ready():

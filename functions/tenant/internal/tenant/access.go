@@ -102,6 +102,7 @@ func (t *tenant) composeAccess() {
 	}
 	a.storeRef = t.credential.SelectStore(wanted, a.ready)
 	if method == "" || t.credential.SwitchingTo(wanted) {
+		// Keep the existing resources of every method: the ExternalSecret may still use them.
 		t.composeKubernetesAccess()
 		if a.namespaceStore.Exists {
 			a.namespaceStore.ComposeForNamespace(t.credential.KV())
@@ -232,15 +233,16 @@ func (t *tenant) accessCondition() composite.Condition {
 	const ct = v1alpha1.TypeAccessReady
 	a, mount := t.access, t.credential.KV().Mount
 	waiting := composite.Waiting(ct, "The policy, the role and the SecretStore are created after the credential is stored.")
-	c := waiting
+	var c composite.Condition
 	switch {
 	case a.ready:
 		return composite.Available(ct)
 	case t.accessMethod() != openbaov1alpha1.AccessKubernetes:
 		return a.namespaceStore.NamespaceCondition(ct)
-	case mount == "": // The BaoSecret has not reported it yet.
+	case mount == "":
+		return waiting // The BaoSecret has not reported it yet.
 	case t.policyPaths() == nil:
-		c = composite.False(ct, v1alpha1.ReasonPathNotExact, "An OpenBao policy cannot allow only the KV secret %q: "+
+		return composite.False(ct, v1alpha1.ReasonPathNotExact, "An OpenBao policy cannot allow only the KV secret %q: "+
 			"the mount must have only letters, digits and . _ / -, and no segment data or metadata.", mount+"/"+t.credential.Path)
 	case !a.policy.Ready():
 		// Synced comes first, because it has the error if the creation fails. Ready is Creating then.
@@ -248,9 +250,12 @@ func (t *tenant) accessCondition() composite.Condition {
 	case !a.role.Ready():
 		c = a.role.Condition(ct, xpv2.TypeSynced, xpv2.TypeReady)
 	case a.store.Invalid():
-		c = composite.False(ct, v1alpha1.ReasonStoreNotReady, "%s cannot log in to OpenBao. The cause is in its events. "+
+		return composite.False(ct, v1alpha1.ReasonStoreNotReady, "%s cannot log in to OpenBao. The cause is in its events. "+
 			"ServiceAccount %q must exist. External Secrets tries again every few minutes.", a.store, t.accountName())
+	default:
+		return waiting
 	}
+	// The policy or the role is not ready. Report failures only, to avoid updates of the Tenant.
 	if inProgress(c) {
 		return waiting
 	}

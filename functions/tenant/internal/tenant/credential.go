@@ -122,15 +122,19 @@ func (c *credential) loginIsCurrent() bool {
 // deliver composes the ExternalSecret. A Secret gets a new password only after the provider has
 // logged in with that password.
 func (c *credential) deliver() {
-	version := c.KV().KVVersion
+	c.ComposeExternalSecret(c.tenant.access.storeRef, c.versionToDeliver(), c.tenant.secretTemplate())
+}
+
+func (c *credential) versionToDeliver() commonv1alpha1.KVVersion {
 	switch {
-	case c.loginIsCurrent(): // Deliver the newest version.
+	case c.loginIsCurrent():
+		return c.KV().KVVersion
 	case c.PinnedVersion() != "":
-		version = commonv1alpha1.KVVersion{} // The Secret keeps its version.
+		return commonv1alpha1.KVVersion{} // The Secret keeps its version.
 	case c.verified.Version > 0:
-		version = c.verified // The ExternalSecret was deleted during a rotation.
+		return c.verified // The ExternalSecret was deleted during a rotation.
 	}
-	c.ComposeExternalSecret(c.tenant.access.storeRef, version, c.tenant.secretTemplate())
+	return c.KV().KVVersion // No version is verified yet.
 }
 
 func (c *credential) passwordSource() postgresqlv1alpha1.PasswordSource {

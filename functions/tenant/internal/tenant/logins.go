@@ -89,10 +89,16 @@ func (l *additionalLogin) compose(secretTaken bool) composite.Condition {
 	l.composeRole()
 	// The policy of the access method Kubernetes must include the KV secret of this login.
 	readable := t.access.ready && (t.accessMethod() != openbaov1alpha1.AccessKubernetes || t.access.policy.Ready())
-	deliverable := l.BaoSecret.Ready() && readable && !secretTaken && l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady)
-	if l.ExternalSecret.Exists || deliverable {
+	deliverable := l.BaoSecret.Ready() && readable && l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady)
+	if l.ExternalSecret.Exists || (deliverable && !secretTaken) {
 		l.deliver()
 	}
+	return l.condition()
+}
+
+// condition returns LoginsReady for this login, after its resources are composed.
+func (l *additionalLogin) condition() composite.Condition {
+	const ct = v1alpha1.TypeLoginsReady
 	if l.role.Ready() && l.ExternalSecret.Ready() {
 		return composite.Available(ct)
 	}
@@ -122,7 +128,8 @@ func (l *additionalLogin) composeRole() {
 	p.DatabaseRef.Name = l.tenant.database.Name
 	l.role.Annotations[composite.AnnotationExternalName] = l.username
 	l.role.Compose(loginSpec{ProviderConfigRef: composite.ConfigRef(l.tenant.spec.InstanceRef.Name), ForProvider: p})
-	l.role.SetReady(l.role.Ready() && l.BaoSecret.Ready() && l.loginIsCurrent() && l.role.Conditions.AreTrue(postgresqlv1alpha1.TypeLoginVerified))
+	verified := l.loginIsCurrent() && l.role.Conditions.AreTrue(postgresqlv1alpha1.TypeLoginVerified)
+	l.role.SetReady(l.role.Ready() && l.BaoSecret.Ready() && verified)
 }
 
 // composeRemovedLogins deletes the roles and KV secrets of logins that are not in the spec any more.
@@ -144,9 +151,10 @@ func (t *tenant) composeRemovedLogins() (revoking []string) {
 		forProvider, _ := o.Spec["forProvider"].(map[string]any)
 		marked := o.Metadata.Annotations[commonv1alpha1.AnnotationRemoved] != "" && forProvider["deletionPolicy"] == string(commonv1alpha1.DeletionDelete)
 		ready, _ := o.Conditions.Get(xpv2.TypeReady)
+		// A removed PGLogin reports Deleting once the provider has revoked its access.
 		hasAccess := gvk == postgresqlv1alpha1.PGLoginGroupVersionKind && ready.Reason != xpv2.ReasonDeleting
-		if forProvider == nil || marked && !hasAccess {
-			continue
+		if forProvider == nil || (marked && !hasAccess) {
+			continue // Crossplane deletes the resource.
 		}
 		if hasAccess {
 			revoking = append(revoking, fmt.Sprintf("The removed login %q may still have access: see %s.", login, o))

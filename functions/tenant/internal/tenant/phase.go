@@ -52,9 +52,11 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 	observed, conditions := t.database.Status.AtProvider, t.database.Conditions
 	databaseCreated := observed.DatabaseOID > 0 || conditions.WasTrue(postgresqlv1alpha1.TypeDatabaseReady)
 	roleCreated := databaseCreated || observed.CredentialVersion.ID != "" || conditions.WasTrue(postgresqlv1alpha1.TypeRoleReady)
+	delivered := t.credential.BaoSecret.Ready() && t.credential.ExternalSecret.Ready()
+	accessSatisfied := t.access.ready || !t.needsAccess()
 
 	switch {
-	case t.database.Ready() && t.credential.BaoSecret.Ready() && (t.access.ready || !t.needsAccess()) && t.credential.ExternalSecret.Ready():
+	case t.database.Ready() && delivered && accessSatisfied:
 		return v1alpha1.PhaseReady
 	case t.credential.Written():
 		return v1alpha1.PhaseCredentialProjected

@@ -42,20 +42,24 @@ func (t *tenant) planRotation() {
 		c.rotation.MaxAge = &metav1.Duration{Duration: spec.Every.Duration + overdueAfter}
 	}
 
-	next := c.rotation
-	switch slot := t.rotationTime(); {
-	case spec.Trigger != "" && spec.Trigger != next.Trigger:
-		next.Trigger, next.ScheduledTime = spec.Trigger, nil
-	case !slot.IsZero() && !slot.After(t.in.Now):
-		next.ScheduledTime = &metav1.Time{Time: slot}
-		if t.rotationWaitMessage = t.automaticRotationWaits(); t.rotationWaitMessage != "" {
-			return
-		}
-	default:
+	slot := t.rotationTime()
+	triggered := spec.Trigger != "" && spec.Trigger != c.rotation.Trigger
+	due := !slot.IsZero() && !slot.After(t.in.Now)
+	if !triggered && !due {
 		return
 	}
-	var username string
-	if username, t.rotationWaitMessage = t.nextUsername(); t.rotationWaitMessage == "" {
+	next := c.rotation
+	if triggered {
+		next.Trigger, next.ScheduledTime = spec.Trigger, nil
+	} else {
+		next.ScheduledTime = &metav1.Time{Time: slot}
+		if t.rotationWaitMessage = t.automaticRotationWaitMessage(); t.rotationWaitMessage != "" {
+			return
+		}
+	}
+	username, waitMessage := t.nextUsername()
+	t.rotationWaitMessage = waitMessage
+	if waitMessage == "" {
 		c.username, c.rotation = username, next
 	}
 }

@@ -86,13 +86,10 @@ const maxHeartbeatAge = 5 * time.Minute
 // refreshes each ExternalSecret once an hour.
 const maxRefreshAge = 2 * time.Hour
 
-// automaticRotationWaits says why an automatic rotation cannot start now. It is empty if everything
-// that the rotation needs works. Rotations of other Tenants do not count: a user could stop them all
-// with one that fails.
-//
-// The heartbeat shows that the provider runs. Otherwise it would start the rotation later, outside the
-// window. The heartbeat also reveals a wrong clock.
-func (t *tenant) automaticRotationWaits() string {
+// automaticRotationWaitMessage says why an automatic rotation cannot start now. It is empty if
+// everything that the rotation needs works. Rotations of other Tenants do not count: a user could
+// stop them all with one that fails. For the last check, it adds the requirement requiredInstance.
+func (t *tenant) automaticRotationWaitMessage() string {
 	if !t.database.Ready() || !t.credential.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced) || !t.credential.Synced() {
 		return messageRotationWaits
 	}
@@ -104,13 +101,22 @@ func (t *tenant) automaticRotationWaits() string {
 		ApiVersion: postgresqlv1alpha1.SchemeGroupVersion.String(), Kind: composite.ClusterProviderConfig,
 		Match: &fnv1.ResourceSelector_MatchName{MatchName: name},
 	}}
+	if !t.hasRecentHeartbeat() {
+		return fmt.Sprintf("The automatic rotation waits until the status of ClusterProviderConfig %q has a new heartbeat.", name)
+	}
+	return ""
+}
+
+// hasRecentHeartbeat checks the heartbeat: a timestamp that the running provider reports in the
+// status of its config. A stopped provider would start the rotation later, outside the window. The
+// heartbeat also reveals a wrong clock.
+func (t *tenant) hasRecentHeartbeat() bool {
 	config := struct {
 		Status postgresqlv1alpha1.ProviderConfigStatus `json:"status"`
 	}{}
 	items := t.in.Required[requiredInstance]
-	if len(items) == 0 || composite.Decode(composite.Pick(items[0], "status"), &config) != nil ||
-		config.Status.Heartbeat == nil || t.in.Now.Sub(config.Status.Heartbeat.Last.Time) > maxHeartbeatAge {
-		return fmt.Sprintf("The automatic rotation waits until the status of ClusterProviderConfig %q has a new heartbeat.", name)
+	if len(items) == 0 || composite.Decode(composite.Pick(items[0], "status"), &config) != nil {
+		return false
 	}
-	return ""
+	return config.Status.Heartbeat != nil && t.in.Now.Sub(config.Status.Heartbeat.Last.Time) <= maxHeartbeatAge
 }

@@ -81,7 +81,8 @@ func validate(spec v1alpha1.TenantSpec) error {
 	v.require("deletionPolicy", policy == commonv1alpha1.DeletionRetain || policy == commonv1alpha1.DeletionDelete, "must be Retain or Delete")
 	v.require("secretStoreRef.kind", kind == delivery.SharedStore.Kind || kind == delivery.StoreKind, "must be ClusterSecretStore or SecretStore")
 	if a := spec.Access; a != nil {
-		v.require("access", (a.Kubernetes == nil) != (a.Shared == nil), "set exactly one of kubernetes and shared")
+		both, neither := a.Kubernetes != nil && a.Shared != nil, a.Kubernetes == nil && a.Shared == nil
+		v.require("access", !both && !neither, "set exactly one of kubernetes and shared")
 		if k := a.Kubernetes; k != nil && k.ServiceAccountName != nil {
 			v.name("access.kubernetes.serviceAccountName", validation.IsDNS1123Subdomain(*k.ServiceAccountName))
 		}

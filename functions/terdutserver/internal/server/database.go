@@ -181,7 +181,7 @@ func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) (databas
 		name = cmp.Or(name, initial.Database, "app")
 		user = cmp.Or(user, initial.Owner, name)
 		secret = cmp.Or(initial.Secret.Name, ref.Name+"-app")
-	} else {
+	} else { // Zalando
 		ready = c.Status.PostgresClusterStatus == "Running"
 		host = ref.Name
 		if all := slices.Collect(maps.Keys(c.Spec.Databases)); name == "" && len(all) == 1 {
@@ -234,6 +234,12 @@ func (t *tenant) composes(m composite.Meta) bool {
 	return m.ControlledBy(t.Metadata.UID)
 }
 
+// ready reports whether the Tenant is Ready for its current spec, and is not being deleted.
+func (t *tenant) ready() bool {
+	current := t.Status.ObservedGeneration == t.Metadata.Generation
+	return t.Metadata.DeletionTimestamp == "" && current && t.Status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+}
+
 // tenantDatabase returns the database of a Tenant.
 func (s *server) tenantDatabase(name string) (database, error) {
 	t, fetched, err := required[tenant](s, requiredTenant)
@@ -246,8 +252,7 @@ func (s *server) tenantDatabase(name string) (database, error) {
 		return databaseFailed(v1alpha1.ReasonNotFound, "Tenant %q does not exist in this namespace.", name), nil
 	}
 	st := t.Status
-	if t.Metadata.DeletionTimestamp != "" || st.GetCondition(xpv2.TypeReady).Status != corev1.ConditionTrue ||
-		st.ObservedGeneration != t.Metadata.Generation || st.Host == "" || st.SecretRef == nil {
+	if !t.ready() || st.Host == "" || st.SecretRef == nil {
 		return databaseWaits("Tenant %q is not Ready. See its conditions.", name), nil
 	}
 

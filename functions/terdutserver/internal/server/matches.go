@@ -44,8 +44,7 @@ func field(s *structpb.Struct, path ...string) *structpb.Value {
 	return v
 }
 
-// contains reports whether an observed value has all fields and items of a desired one. Items are
-// compared by name or, if they have none, by position.
+// contains reports whether an observed value has all fields and items of a desired one.
 func contains(observed, desired *structpb.Value) bool {
 	switch d := desired.GetKind().(type) {
 	case nil:
@@ -59,26 +58,30 @@ func contains(observed, desired *structpb.Value) bool {
 		}
 		return true
 	case *structpb.Value_ListValue:
-		items := observed.GetListValue().GetValues()
-		byName := map[string]*structpb.Value{}
-		for _, o := range items {
-			byName[nameOf(o)] = o
-		}
-		for i, value := range d.ListValue.GetValues() {
-			o := byName[nameOf(value)]
-			if nameOf(value) == "" {
-				if len(items) != len(d.ListValue.GetValues()) {
-					return false
-				}
-				o = items[i]
-			}
-			if o == nil || !contains(o, value) {
-				return false
-			}
-		}
-		return true
+		return containsItems(observed.GetListValue().GetValues(), d.ListValue.GetValues())
 	}
 	return proto.Equal(observed, desired)
+}
+
+// containsItems is contains for lists. It compares items by name. Items without a name are compared
+// by position, so both lists must have the same length then.
+func containsItems(observed, desired []*structpb.Value) bool {
+	byName := map[string]*structpb.Value{}
+	for _, item := range observed {
+		byName[nameOf(item)] = item
+	}
+	for i, want := range desired {
+		var have *structpb.Value
+		if name := nameOf(want); name != "" {
+			have = byName[name]
+		} else if len(observed) == len(desired) {
+			have = observed[i]
+		}
+		if have == nil || !contains(have, want) {
+			return false
+		}
+	}
+	return true
 }
 
 func nameOf(item *structpb.Value) string {

@@ -64,19 +64,19 @@ func composeTerdutTeam(c *composer) (*composite.Composition, error) {
 // returns the composition resource names.
 func (c *composer) composeTeam(t v1alpha1.TerdutTeamSpec) []string {
 	name := c.subject.Name
+	teamResource := prefixTeam + name
 	var resources []string
-	canCreate := true
 	add := func(resource, suffix string, labels map[string]any, forProvider any) {
 		resources = append(resources, resource)
+		canCreate := resource == teamResource || c.resources[teamResource].Ready
 		c.compose(resource, desired{
 			name: c.generatedName(resource, name+suffix), labels: labels, spec: map[string]any{"forProvider": forProvider},
 		}, canCreate, (*object).isReady)
 	}
-	add(prefixTeam+name, "", map[string]any{labelTeam: cmp.Or(c.subject.Labels[labelTeam], name)}, oncallv1alpha1.ServerTeamParameters{
+	add(teamResource, "", map[string]any{labelTeam: cmp.Or(c.subject.Labels[labelTeam], name)}, oncallv1alpha1.ServerTeamParameters{
 		DisplayName: cmp.Or(t.DisplayName, &name), OIDC: t.OIDC, ServerRef: &t.ServerRef,
 	})
-	canCreate = c.resources[prefixTeam+name].Ready
-	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: c.generatedName(prefixTeam+name, name)}}
+	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: c.generatedName(teamResource, name)}}
 	if e := t.Escalation; e != nil {
 		add(prefixPolicy+name, "", nil, oncallv1alpha1.EscalationPolicyParameters{
 			TeamParameters: ref, RepeatCount: e.RepeatCount, FallbackTopic: e.FallbackTopic, Levels: e.Levels,

@@ -59,8 +59,9 @@ func (s *server) composeRoute() {
 	if n.GatewayListener == nil {
 		return
 	}
-	namespace, gateway, _ := strings.Cut(*n.GatewayListener, "/")
-	gateway, section, _ := strings.Cut(gateway, "/")
+	// The format is NAMESPACE/GATEWAY[/SECTION].
+	namespace, rest, _ := strings.Cut(*n.GatewayListener, "/")
+	gateway, section, _ := strings.Cut(rest, "/")
 	parent := map[string]any{"group": gatewayGroup, "kind": "Gateway", "namespace": namespace, "name": gateway}
 	if section != "" {
 		parent["sectionName"] = section
@@ -292,8 +293,9 @@ func (d *deployment) available() bool {
 // failureReason returns why the replicas do not start, or an empty string.
 func (d *deployment) failureReason() string {
 	for _, c := range d.Status.Conditions {
-		failed := c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue ||
-			c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse
+		cannotCreate := c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue
+		stalled := c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse
+		failed := cannotCreate || stalled
 		if d.statusCurrent() && failed && c.Reason != "" {
 			return c.Reason
 		}
