@@ -73,8 +73,8 @@ func (b *bench) usage(ctx context.Context) (u usage, err error) {
 	if _, err := conn.Exec(ctx, "CREATE EXTENSION IF NOT EXISTS pg_stat_statements"); err != nil {
 		return u, fmt.Errorf("cannot create extension: %w", err)
 	}
-	err = conn.QueryRow(ctx, `SELECT (SELECT coalesce(sum(sessions), 0) FROM pg_stat_database),
-		(SELECT coalesce(sum(calls), 0) FROM pg_stat_statements s JOIN pg_roles r ON r.oid = s.userid WHERE r.rolname = $1)`,
+	err = conn.QueryRow(ctx, `SELECT (SELECT coalesce(sum(sessions), 0) FROM pg_stat_database) AS connections,
+		(SELECT coalesce(sum(calls), 0) FROM pg_stat_statements s JOIN pg_roles r ON r.oid = s.userid WHERE r.rolname = $1) AS statements`,
 		product.ManagementRole).Scan(&u.connections, &u.statements)
 	return u, err
 }

@@ -63,6 +63,7 @@ type external struct {
 func (env *environment) external(ctx context.Context, ns string) (*external, error) {
 	o := &external{}
 	var err error
+	// Each query fills one field. A registry row ends with the last segment of its credential version.
 	for into, sql := range map[*[]string]string{
 		&o.Databases:        "SELECT datname FROM pg_database WHERE datname LIKE $1 ORDER BY 1",
 		&o.Roles:            "SELECT rolname FROM pg_roles WHERE rolname LIKE $1 ORDER BY 1",
@@ -120,7 +121,7 @@ func (env *environment) verifyNothingLeft(ctx context.Context, ns string) error 
 	if err != nil {
 		return err
 	}
-	return errors.Join(differs("servers", &external{}, got), differs("objects", map[string]int{}, composed))
+	return errors.Join(verifyEqual("servers", &external{}, got), verifyEqual("objects", map[string]int{}, composed))
 }
 
 // password returns the password in the Tenant's KV secret. It must not be printed.
@@ -164,8 +165,8 @@ func (env *environment) login(ctx context.Context, database, user, password stri
 	return c.Close(ctx)
 }
 
-// differs returns an error with the difference, or nil if there is none.
-func differs(what string, want, got any) error {
+// verifyEqual returns an error with the difference, or nil if there is none.
+func verifyEqual(what string, want, got any) error {
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 		return fmt.Errorf("%s differ: -want +got:\n%s", what, diff)
 	}

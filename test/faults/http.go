@@ -100,27 +100,31 @@ var writeMethods = []string{http.MethodPost, http.MethodPut, http.MethodPatch, h
 
 // kvWrite classifies writes to KV secrets at tenants/<namespace>/<name>.
 func kvWrite(r *http.Request) (ns, write string) {
-	engine, below, ok := strings.Cut(strings.TrimPrefix(r.URL.Path, "/v1/"+openbao.Mount+"/"), "/")
-	if !ok || !slices.Contains(writeMethods, r.Method) || engine != "data" && engine != "metadata" {
+	endpoint, below, ok := strings.Cut(strings.TrimPrefix(r.URL.Path, "/v1/"+openbao.Mount+"/"), "/")
+	isSecretPath := ok && (endpoint == "data" || endpoint == "metadata")
+	if !isSecretPath || !slices.Contains(writeMethods, r.Method) {
 		return "", ""
 	}
 	if segments := strings.Split(below, "/"); len(segments) == 3 {
 		ns = segments[1]
 	}
 	if r.Method == http.MethodDelete {
-		return ns, "delete " + engine
+		return ns, "delete " + endpoint
 	}
-	return ns, "write " + engine
+	return ns, "write " + endpoint
 }
 
 // apiWrite classifies writes to namespaced objects. Events and leases are not part of an operation.
 func apiWrite(r *http.Request) (ns, write string) {
 	_, below, ok := strings.Cut(r.URL.Path, "/namespaces/")
 	segments := strings.Split(below, "/")
-	if !ok || len(segments) < 2 || !slices.Contains(writeMethods, r.Method) || segments[1] == "events" || segments[1] == "leases" {
+	if !ok || len(segments) < 2 || !slices.Contains(writeMethods, r.Method) {
 		return "", ""
 	}
-	what := segments[1]
+	what := segments[1] // The segments are namespace, resource, name and subresource.
+	if what == "events" || what == "leases" {
+		return "", ""
+	}
 	if len(segments) > 3 {
 		what += "/" + segments[3]
 	}

@@ -92,7 +92,7 @@ func (l *lifecycle) begin(ctx context.Context, op operation) error {
 		err = l.patchSpec(ctx, u, `{"connectionLimit":7,"extensions":[{"name":"pgcrypto"},{"name":"hstore"}]}`)
 	case opRotate:
 		l.rotations++
-		// With an overlap, the next rotation would wait.
+		// The overlap is how long the previous login stays valid. It would delay the next rotation.
 		err = l.patchSpec(ctx, u, fmt.Sprintf(`{"rotation":{"trigger":"%d","overlap":"0s"}}`, l.rotations))
 	case opDelete:
 		err = l.product.Client.Delete(ctx, u)
@@ -109,7 +109,7 @@ func (l *lifecycle) end(ctx context.Context, op operation) error {
 		if err := l.waitUntil(ctx, l.ready); err != nil {
 			return err
 		}
-		return l.matchesSpec(ctx)
+		return l.verifyState(ctx)
 	}
 	if err := l.waitUntil(ctx, func(ctx context.Context) error {
 		u := l.tenant()
@@ -122,7 +122,7 @@ func (l *lifecycle) end(ctx context.Context, op operation) error {
 		if err != nil {
 			return err
 		}
-		return differs("objects", map[string]int{}, composed)
+		return verifyEqual("objects", map[string]int{}, composed)
 	}); err != nil {
 		return err
 	}
@@ -137,21 +137,22 @@ func (l *lifecycle) ready(ctx context.Context) error {
 	}
 	phase, _, _ := unstructured.NestedString(u.Object, "status", "phase")
 	generation, _, _ := unstructured.NestedInt64(u.Object, "status", "observedGeneration")
-	if phase != string(terdutv1alpha1.PhaseReady) || generation != u.GetGeneration() || !isTrue(u, "Ready") || !isTrue(u, "Synced") {
+	reportsReady := phase == string(terdutv1alpha1.PhaseReady) && isTrue(u, "Ready") && isTrue(u, "Synced")
+	if !reportsReady || generation != u.GetGeneration() {
 		return fmt.Errorf("phase %s, generation %d of %d: %v", phase, generation, u.GetGeneration(), conditionsOf(u))
 	}
 	return nil
 }
 
-// matchesSpec returns an error unless everything exists exactly once, matches the spec, and the
-// current password works.
-func (l *lifecycle) matchesSpec(ctx context.Context) error {
+// verifyState returns an error unless everything exists exactly once, matches the spec, and the
+// current password works. It remembers that password to check the next rotation.
+func (l *lifecycle) verifyState(ctx context.Context) error {
 	got, err := l.external(ctx, l.ns)
 	if err != nil {
 		return err
 	}
 	version, database := strconv.Itoa(l.rotations+1), l.ns+"_"+tenantName
-	errs := []error{differs("servers", &external{
+	errs := []error{verifyEqual("servers", &external{
 		Databases: []string{database}, Roles: []string{database}, KVSecrets: []string{tenantName},
 		Rows: []string{
 			"database " + database + " created " + l.uid + " Delete ",
@@ -161,7 +162,7 @@ func (l *lifecycle) matchesSpec(ctx context.Context) error {
 	}, got)}
 
 	composed, err := l.countComposed(ctx, l.ns)
-	errs = append(errs, err, differs("objects", map[string]int{
+	errs = append(errs, err, verifyEqual("objects", map[string]int{
 		"PGDatabase.postgresql.terdut.ryuvia.com": 1, "BaoSecret.openbao.terdut.ryuvia.com": 1, "ExternalSecret.external-secrets.io": 1, "Secret": 1,
 		"ProviderConfigUsage.postgresql.terdut.ryuvia.com": 1, "ProviderConfigUsage.openbao.terdut.ryuvia.com": 1,
 	}, composed))

@@ -135,7 +135,7 @@ func (c *pgConn) serveRequest() bool {
 	default:
 		c.injector.interrupt(f, func() { c.forward(io.Discard, request...) })
 	}
-	return false
+	return false // These last two cases close the connection.
 }
 
 // forward sends a request to the server, and copies the response until the server waits for the client.
@@ -153,7 +153,7 @@ func (c *pgConn) forward(response io.Writer, request ...[]byte) bool {
 		case 'Z': // ReadyForQuery
 			c.txStatus = m[typedHeader]
 			return true
-		case 'R': // Authentication
+		case 'R': // Authentication: all steps but the last two need a reply from the client.
 			if step := binary.BigEndian.Uint32(m[typedHeader:]); step != pgproto3.AuthTypeOk && step != pgproto3.AuthTypeSASLFinal {
 				return true
 			}
@@ -186,13 +186,13 @@ func (c *pgConn) classify(request [][]byte) (ns, write string) {
 	sql, params := "", []byte(nil)
 	for _, m := range request {
 		switch body := m[typedHeader:]; m[0] {
-		case 'Q':
+		case 'Q': // Query
 			sql = string(bytes.TrimRight(body, "\x00"))
-		case 'P':
+		case 'P': // Parse
 			if p := (pgproto3.Parse{}); p.Decode(body) == nil {
 				c.statements[p.Name] = p.Query
 			}
-		case 'B':
+		case 'B': // Bind
 			if b := (pgproto3.Bind{}); b.Decode(body) == nil {
 				sql, params = c.statements[b.PreparedStatement], bytes.Join(b.Parameters, []byte{0})
 			}

@@ -203,7 +203,8 @@ func (r *runner) runLifecycle(ctx context.Context, next map[operation]trial) {
 	for _, op := range operations {
 		t, hasTrial := next[op]
 		optional := op == opUpdate || op == opRotate
-		if (optional && !hasTrial) || (failed && op != opDelete) {
+		skippedAfterFailure := failed && op != opDelete
+		if (optional && !hasTrial) || skippedAfterFailure {
 			continue
 		}
 		t.op = op
@@ -220,15 +221,15 @@ func (r *runner) runLifecycle(ctx context.Context, next map[operation]trial) {
 func (r *runner) addResult(res result) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	missed := res.fault != "" && !res.injected && len(res.violations) == 0
 	switch {
 	case res.injected:
 		r.injected[cell{res.server, res.fault, res.op}]++
 		progressf("  %s; %d faults to go", res.trial, len(r.queue))
-	case res.fault == "" || len(res.violations) > 0:
-	case res.attempts+1 < attempts:
+	case missed && res.attempts+1 < attempts:
 		res.attempts++
 		r.queue = append(r.queue, res.trial)
-	default:
+	case missed:
 		res.violations = []string{"the fault was not injected"}
 	}
 	for _, v := range res.violations {

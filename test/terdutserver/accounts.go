@@ -62,7 +62,7 @@ func createAccount(c *call) response {
 	c.ServiceAccounts = append(c.ServiceAccounts, in)
 	out, key := object{"id": in.ID, "name": in.Name, "scope": in.Scope, "team_id": in.TeamID}, Key{AccountID: in.ID}
 	switch c.variant.Keys {
-	case KeyNone:
+	case KeyNone: // The client must create a key with another request.
 	case KeyText:
 		out["key"] = c.issue(key).Key
 	case KeyAPIKey:
@@ -75,12 +75,15 @@ func createAccount(c *call) response {
 	return created(out)
 }
 
-func deleteAccount(c *call) response { return c.removeAccount(c.account.ID) }
+func deleteAccount(c *call) response {
+	c.removeAccount(c.account.ID)
+	return noContent
+}
 
 // removeAccount deletes an account with its keys.
-func (c *call) removeAccount(id int64) response {
-	remove(&c.Keys, func(k Key) bool { return k.AccountID == id })
-	return remove(&c.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })
+func (c *call) removeAccount(id int64) {
+	c.Keys = slices.DeleteFunc(c.Keys, func(k Key) bool { return k.AccountID == id })
+	c.ServiceAccounts = slices.DeleteFunc(c.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })
 }
 
 func listKeys(c *call) response {
@@ -100,5 +103,5 @@ func createKey(c *call) response {
 }
 
 func deleteKey(c *call) response {
-	return remove(&c.Keys, func(k Key) bool { return k.AccountID == c.account.ID && k.ID == c.id("id") })
+	return serveDelete(&c.Keys, func(k Key) bool { return k.AccountID == c.account.ID && k.ID == c.id("id") })
 }

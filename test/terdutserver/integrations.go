@@ -4,13 +4,15 @@ import (
 	"net/http"
 )
 
-func (c *call) hasIntegration(v Integration) bool { return v.TeamID == c.team.ID }
+func (c *call) teamOwnsIntegration(v Integration) bool { return v.TeamID == c.team.ID }
 
 func (c *call) isIntegrationInPath(v Integration) bool {
-	return c.hasIntegration(v) && v.ID == c.id("id")
+	return c.teamOwnsIntegration(v) && v.ID == c.id("id")
 }
 
-func listIntegrations(c *call) response { return paginate(c, filter(c.Integrations, c.hasIntegration)) }
+func listIntegrations(c *call) response {
+	return paginate(c, filter(c.Integrations, c.teamOwnsIntegration))
+}
 
 func createIntegration(c *call) response {
 	var in Integration
@@ -24,7 +26,7 @@ func createIntegration(c *call) response {
 }
 
 func renameIntegration(c *call) response {
-	v := find(c.Integrations, c.isIntegrationInPath)
+	v := firstMatch(c.Integrations, c.isIntegrationInPath)
 	if v == nil {
 		return notFound
 	}
@@ -36,12 +38,12 @@ func renameIntegration(c *call) response {
 	return ok(v)
 }
 
-func deleteIntegration(c *call) response { return remove(&c.Integrations, c.isIntegrationInPath) }
+func deleteIntegration(c *call) response { return serveDelete(&c.Integrations, c.isIntegrationInPath) }
 
 // receiveAlert counts an alert. The key in the path is the only credential.
 func receiveAlert(c *call) response {
 	h := hash(c.request.PathValue("key"))
-	v := find(c.Integrations, func(v Integration) bool { return v.Hash == h })
+	v := firstMatch(c.Integrations, func(v Integration) bool { return v.Hash == h })
 	if v == nil {
 		return notFound
 	}

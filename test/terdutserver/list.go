@@ -19,21 +19,21 @@ func paginate[T any](c *call, list []T) response {
 		}
 		shuffle(seed, list)
 	}
-	a := ok(list)
+	rsp := ok(list)
 	size := c.modes.PageSize
 	if size <= 0 {
-		return a
+		return rsp
 	}
 	page, _ := strconv.Atoi(q.Get("page"))
 	page = max(page, 1)
 	from := min((page-1)*size, len(list))
 	to := min(from+size, len(list))
-	a.body = list[from:to]
+	rsp.body = list[from:to]
 	if to < len(list) {
 		q.Set("page", strconv.Itoa(page+1))
-		a.next = c.request.URL.Path + "?" + q.Encode()
+		rsp.next = c.request.URL.Path + "?" + q.Encode()
 	}
-	return a
+	return rsp
 }
 
 func shuffle[T any](seed uint64, list []T) {

@@ -7,14 +7,16 @@ import (
 
 func getPolicy(c *call) response {
 	p := c.Policies[c.team.ID]
-	switch empty := len(p.Levels) == 0; {
-	case empty && c.variant.NoEmptyPolicy:
+	empty := len(p.Levels) == 0
+	if empty && c.variant.NoEmptyPolicy {
 		return notFound
-	case empty && c.variant.NoEmptyLevels:
+	}
+	if empty && c.variant.NoEmptyLevels {
 		return ok(object{"repeat_count": p.RepeatCount, "fallback_topic": p.FallbackTopic})
-	case empty:
-		p.Levels = []Level{}
-	case c.modes.Shuffle:
+	}
+	if empty {
+		p.Levels = []Level{} // An empty list is [] and not null.
+	} else if c.modes.Shuffle {
 		shuffle(rand.Uint64(), p.Levels)
 		for _, l := range p.Levels {
 			shuffle(rand.Uint64(), l.Targets)

@@ -38,7 +38,8 @@ func (s *Server) Count(method, route, credential string) int {
 }
 
 func (r Request) matches(method, route, credential string) bool {
-	return (method == "" || method == r.Method) && (route == "" || route == r.Route) && (credential == "" || credential == r.Credential)
+	match := func(want, got string) bool { return want == "" || want == got }
+	return match(method, r.Method) && match(route, r.Route) && match(credential, r.Credential)
 }
 
 // Writes returns the number of requests that can change something.

@@ -86,7 +86,7 @@ func (s *State) identify(r *http.Request) caller {
 		return caller{name: "anonymous"}
 	}
 	h := hash(secret)
-	if k := find(s.Keys, func(k Key) bool { return k.Hash == h }); k != nil {
+	if k := firstMatch(s.Keys, func(k Key) bool { return k.Hash == h }); k != nil {
 		if u := s.userByID(k.UserID); u != nil {
 			return caller{name: "user/" + u.Username, authenticated: true}
 		}
@@ -100,14 +100,19 @@ func (s *State) identify(r *http.Request) caller {
 // serve authorizes a call, finds the team or the account in its path, and runs the handler.
 func (r route) serve(c *call) response {
 	c.team, c.account = c.teamByID(c.id("team")), c.accountByID(c.id("account"))
-	switch a := c.caller.account; {
+	account := c.caller.account
+	lacksInstanceScope := r.access == instanceKey && account.Scope == ScopeTeam
+	lacksTeamScope := r.access == teamKey && account.ID != 0 && account.TeamID != c.id("team")
+	teamMissing := c.team == nil && c.request.PathValue("team") != ""
+	accountMissing := c.account == nil && c.request.PathValue("account") != ""
+	switch {
 	case r.access != public && !c.caller.authenticated:
 		return refuse(http.StatusUnauthorized, "authentication required")
 	case slices.Contains(c.variant.missingRoutes(), c.request.Pattern):
 		return response{status: http.StatusMethodNotAllowed}
-	case r.access == instanceKey && a.Scope == ScopeTeam, r.access == teamKey && a.ID != 0 && a.TeamID != c.id("team"):
+	case lacksInstanceScope, lacksTeamScope:
 		return forbidden
-	case c.team == nil && c.request.PathValue("team") != "", c.account == nil && c.request.PathValue("account") != "":
+	case teamMissing, accountMissing:
 		return notFound
 	}
 	return r.handle(c)

@@ -98,8 +98,8 @@ func (c *call) normalizeName(name string) string {
 	return name
 }
 
-// remove deletes the matching items of a list, and returns the response for that.
-func remove[T any](list *[]T, match func(T) bool) response {
+// serveDelete deletes the matching items of a list. It responds with 204, or 404 if there are none.
+func serveDelete[T any](list *[]T, match func(T) bool) response {
 	if !slices.ContainsFunc(*list, match) {
 		return notFound
 	}

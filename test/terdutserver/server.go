@@ -101,7 +101,7 @@ func (s *Server) Close() {
 // Snapshot returns a copy of the state, without hashes of keys.
 func (s *Server) Snapshot(ctx context.Context) (*State, error) {
 	var c *State
-	err := s.store.transact(ctx, false, func(st *State) bool {
+	err := s.store.transact(ctx, readOnly, func(st *State) bool {
 		c = st
 		for i := range c.Keys {
 			c.Keys[i].Hash = ""
@@ -116,7 +116,7 @@ func (s *Server) Snapshot(ctx context.Context) (*State, error) {
 
 // Edit changes the state without the API.
 func (s *Server) Edit(ctx context.Context, f func(*State)) error {
-	return s.store.transact(ctx, true, func(st *State) bool {
+	return s.store.transact(ctx, readWrite, func(st *State) bool {
 		f(st)
 		return true
 	})

@@ -114,18 +114,18 @@ func (s *State) nextID(kind string) int64 {
 }
 
 func (s *State) teamByID(id int64) *Team {
-	return find(s.Teams, func(t Team) bool { return t.ID == id })
+	return firstMatch(s.Teams, func(t Team) bool { return t.ID == id })
 }
 
 func (s *State) accountByID(id int64) *ServiceAccount {
-	return find(s.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })
+	return firstMatch(s.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })
 }
 
 func (s *State) userByID(id int64) *User {
-	return find(s.Users, func(u User) bool { return u.ID == id })
+	return firstMatch(s.Users, func(u User) bool { return u.ID == id })
 }
 
-func find[T any](list []T, match func(T) bool) *T {
+func firstMatch[T any](list []T, match func(T) bool) *T {
 	if i := slices.IndexFunc(list, match); i >= 0 {
 		return &list[i]
 	}

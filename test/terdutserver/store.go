@@ -29,6 +29,9 @@ type store struct {
 	conn   *pgx.Conn
 }
 
+// Values for the argument write of transact.
+const readOnly, readWrite = false, true
+
 // transact calls f with a copy of the state. For a write, it stores the copy if f returns true.
 func (s *store) transact(ctx context.Context, write bool, f func(*State) (commit bool)) error {
 	s.mu.Lock()

@@ -7,24 +7,24 @@ import (
 	"strings"
 )
 
-func (c *call) hasSwitch(v Switch) bool      { return v.TeamID == c.team.ID }
-func (c *call) isSwitchInPath(v Switch) bool { return c.hasSwitch(v) && v.ID == c.id("id") }
+func (c *call) teamOwnsSwitch(v Switch) bool { return v.TeamID == c.team.ID }
+func (c *call) isSwitchInPath(v Switch) bool { return c.teamOwnsSwitch(v) && v.ID == c.id("id") }
 
-func listSwitches(c *call) response { return paginate(c, filter(c.Switches, c.hasSwitch)) }
+func listSwitches(c *call) response { return paginate(c, filter(c.Switches, c.teamOwnsSwitch)) }
 
 func createSwitch(c *call) response {
-	c.Switches = append(c.Switches, Switch{ID: c.nextID("switch")})
+	c.Switches = append(c.Switches, Switch{ID: c.nextID("switch")}) // An error response rolls this back.
 	return c.setSwitch(&c.Switches[len(c.Switches)-1], http.StatusCreated)
 }
 
 func updateSwitch(c *call) response {
-	if v := find(c.Switches, c.isSwitchInPath); v != nil {
+	if v := firstMatch(c.Switches, c.isSwitchInPath); v != nil {
 		return c.setSwitch(v, http.StatusOK)
 	}
 	return notFound
 }
 
-func deleteSwitch(c *call) response { return remove(&c.Switches, c.isSwitchInPath) }
+func deleteSwitch(c *call) response { return serveDelete(&c.Switches, c.isSwitchInPath) }
 
 // setSwitch replaces all settings of a switch with those in the request.
 func (c *call) setSwitch(v *Switch, status int) response {

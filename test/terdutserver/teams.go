@@ -3,7 +3,11 @@ package terdutserver
 import (
 	"fmt"
 	"net/http"
+	"slices"
 )
+
+// These are the handlers of /api/teams. A call has a copy of the server's state, and c.team is the
+// team in the path. An error response discards the copy, so a handler can change it before validating.
 
 func listTeams(c *call) response { return search(c, c.Teams, func(t Team) string { return t.Name }) }
 
@@ -11,22 +15,22 @@ func getTeam(c *call) response { return ok(c.team) }
 
 func createTeam(c *call) response {
 	c.Teams = append(c.Teams, Team{ID: c.nextID("team")})
-	return c.setName(&c.Teams[len(c.Teams)-1], http.StatusCreated)
+	return c.serveTeamName(&c.Teams[len(c.Teams)-1], http.StatusCreated)
 }
 
-func renameTeam(c *call) response { return c.setName(c.team, http.StatusOK) }
+func renameTeam(c *call) response { return c.serveTeamName(c.team, http.StatusOK) }
 
-// setName gives a team the name in the request, which must be unique.
-func (c *call) setName(team *Team, status int) response {
+// serveTeamName gives a team the name in the request, which must be unique. It responds with the team.
+func (c *call) serveTeamName(team *Team, successStatus int) response {
 	var in Team
 	if !c.decode(&in) || c.normalizeName(in.Name) == "" {
 		return invalid("name is required")
 	}
 	team.Name = c.normalizeName(in.Name)
-	if other := find(c.Teams, func(t Team) bool { return t.Name == team.Name && t.ID != team.ID }); other != nil {
+	if other := firstMatch(c.Teams, func(t Team) bool { return t.Name == team.Name && t.ID != team.ID }); other != nil {
 		return refuse(http.StatusConflict, fmt.Sprintf("team %d has this name", other.ID))
 	}
-	return response{status: status, body: team}
+	return response{status: successStatus, body: team}
 }
 
 func setGroups(c *call) response {
@@ -40,7 +44,7 @@ func setGroups(c *call) response {
 
 func deleteTeam(c *call) response {
 	id := c.team.ID
-	switches, integrations := filter(c.Switches, c.hasSwitch), filter(c.Integrations, c.hasIntegration)
+	switches, integrations := filter(c.Switches, c.teamOwnsSwitch), filter(c.Integrations, c.teamOwnsIntegration)
 	accounts := filter(c.ServiceAccounts, func(a ServiceAccount) bool { return a.TeamID == id })
 	if c.modes.RefuseDeletes && len(switches)+len(integrations)+len(accounts) > 0 {
 		return refuse(http.StatusConflict,
@@ -50,7 +54,8 @@ func deleteTeam(c *call) response {
 		c.removeAccount(a.ID)
 	}
 	delete(c.Policies, id)
-	remove(&c.Switches, c.hasSwitch)
-	remove(&c.Integrations, c.hasIntegration)
-	return remove(&c.Teams, func(t Team) bool { return t.ID == id })
+	c.Switches = slices.DeleteFunc(c.Switches, c.teamOwnsSwitch)
+	c.Integrations = slices.DeleteFunc(c.Integrations, c.teamOwnsIntegration)
+	c.Teams = slices.DeleteFunc(c.Teams, func(t Team) bool { return t.ID == id })
+	return noContent
 }

@@ -22,7 +22,8 @@ const (
 // keyPattern matches half of a key, which has 64 hexadecimal digits.
 var keyPattern = regexp.MustCompile(`[0-9a-fA-F]{32}`)
 
-// classify returns the error for a response that is not a success.
+// classify returns the error for a response that is not a success. If the server asks clients to
+// slow down, it also pauses all requests to that server.
 func (c *Client) classify(r request, resp *response) *Error {
 	var body struct {
 		Error *string `json:"error"`
@@ -31,10 +32,11 @@ func (c *Client) classify(r request, resp *response) *Error {
 	// An error of the API means that nothing was changed. After an internal error, or an error of a
 	// proxy, a write may have been carried out.
 	e := r.unexpected(resp, "the response is not from the API")
-	certain := func(reason Reason, detail string) {
+	setRefused := func(reason Reason, detail string) {
 		e.Reason, e.detail, e.Uncertain = reason, detail, false
 	}
 
+	// The cases that return early have a complete text. The others get the server's message below.
 	switch {
 	case resp.status >= 300 && resp.status <= 399:
 		e.detail = "redirects are not followed"
@@ -43,7 +45,7 @@ func (c *Client) classify(r request, resp *response) *Error {
 		}
 		return e
 	case resp.status == http.StatusTooManyRequests:
-		certain(ReasonRateLimited, errPaused.Error())
+		setRefused(ReasonRateLimited, errPaused.Error())
 		d, ok := retryAfter(resp.header, time.Now())
 		if !ok {
 			d = defaultPause
@@ -58,15 +60,15 @@ func (c *Client) classify(r request, resp *response) *Error {
 	case isHTML(resp.header):
 		return e
 	case resp.status == http.StatusNotFound && isAPIError:
-		certain(ReasonNotFound, "it does not exist")
+		setRefused(ReasonNotFound, "it does not exist")
 	case resp.status == http.StatusUnauthorized:
-		certain(ReasonUnauthorized, "the server does not accept the key")
+		setRefused(ReasonUnauthorized, "the server does not accept the key")
 	case resp.status == http.StatusForbidden:
-		certain(ReasonForbidden, "the key has no permission")
+		setRefused(ReasonForbidden, "the key has no permission")
 	case resp.status == http.StatusConflict:
-		certain(ReasonConflict, "the server reports a conflict")
+		setRefused(ReasonConflict, "the server reports a conflict")
 	case resp.status >= 400 && isAPIError:
-		certain(ReasonRejected, "the server rejects the request")
+		setRefused(ReasonRejected, "the server rejects the request")
 	default:
 		return e
 	}

@@ -68,7 +68,7 @@ type Client struct {
 // Config.
 func New(c Config) (*Client, error) {
 	u, err := url.Parse(c.Endpoint)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
+	if err != nil || !isValidEndpoint(u) {
 		return nil, errors.New("endpoint must be an http or https URL without user, query and fragment")
 	}
 	if strings.ContainsFunc(string(c.Token), func(r rune) bool { return r <= ' ' || r > '~' }) {
@@ -109,6 +109,12 @@ func New(c Config) (*Client, error) {
 		cl.http.Transport = c.WrapTransport(t)
 	}
 	return cl, nil
+}
+
+func isValidEndpoint(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	hasExtraParts := u.User != nil || u.RawQuery != "" || u.Fragment != ""
+	return isHTTP && u.Hostname() != "" && !hasExtraParts
 }
 
 // WithToken returns a client for the same server with another key. Both share their connections.

@@ -47,7 +47,9 @@ func list[T item](ctx context.Context, c *Client, r request) ([]T, error) {
 			body = slices.Concat([]byte("["), body, []byte("]")) // A search can return the object instead of a list.
 		}
 		page := json.NewDecoder(bytes.NewReader(body))
-		if start, err := page.Token(); err != nil || (start != json.Delim('[') && start != nil) || !json.Valid(body) {
+		start, err := page.Token()
+		isArrayOrNull := start == json.Delim('[') || start == nil
+		if err != nil || !isArrayOrNull || !json.Valid(body) {
 			return nil, r.unexpected(resp, "the response is not a list")
 		}
 		for page.More() {
@@ -105,15 +107,13 @@ func findByName[T item](ctx context.Context, c *Client, r request, name string, 
 	if err != nil && !IsNotFound(err) {
 		return nil, err
 	}
-	var found *T
-	for i := range all {
-		switch {
-		case nameOf(all[i]) != name:
-		case found != nil:
-			return nil, r.error(ReasonAmbiguous, fmt.Sprintf("%d and %d are both called %q", min((*found).id(), all[i].id()), max((*found).id(), all[i].id()), name))
-		default:
-			found = &all[i]
-		}
+	matches := slices.DeleteFunc(all, func(v T) bool { return nameOf(v) != name })
+	switch len(matches) {
+	case 0:
+		return nil, nil
+	case 1:
+		return &matches[0], nil
 	}
-	return found, nil
+	first, second := matches[0].id(), matches[1].id()
+	return nil, r.error(ReasonAmbiguous, fmt.Sprintf("%d and %d are both called %q", min(first, second), max(first, second), name))
 }

@@ -81,7 +81,9 @@ func (c *Client) send(ctx context.Context, r request) (*response, error) {
 		return resp, nil
 	}
 	e := c.classify(r, resp)
-	unsupported := r.optional && (resp.status == http.StatusMethodNotAllowed || (resp.status == http.StatusNotFound && e.Reason == ReasonNotAPI))
+	// A 404 without an error of the API means that the route is missing, not the object.
+	unknownRoute := resp.status == http.StatusNotFound && e.Reason == ReasonNotAPI
+	unsupported := r.optional && (unknownRoute || resp.status == http.StatusMethodNotAllowed)
 	if unsupported || (e.Reason == ReasonNotFound && !r.anonymous) {
 		// The response may come from another server at this address. It is valid only if that
 		// server accepts the key.
@@ -125,7 +127,7 @@ func (c *Client) verifyKey(ctx context.Context) *Error {
 	return nil
 }
 
-// exchange sends a request and returns the response.
+// exchange does one HTTP round trip. Unlike send, it returns the response with any status.
 func (c *Client) exchange(ctx context.Context, r request) (*response, *Error) {
 	var body io.Reader
 	if r.body != nil {

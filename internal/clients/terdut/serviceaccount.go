@@ -73,7 +73,8 @@ func (c *Client) CreateServiceAccount(ctx context.Context, name string, scope Sc
 		e.Uncertain = true // The account exists.
 		return nil, e
 	}
-	n.Key, n.OtherKey = *key, n.Key.Key != ""
+	n.OtherKey = n.Key.Key != ""
+	n.Key = *key
 	return n, nil
 }
 
@@ -104,12 +105,13 @@ type issuedKey struct {
 // key returns the key, which can be incomplete. The given id is used if the response has no key_id.
 func (i issuedKey) key(id int64) APIKey {
 	for _, raw := range []json.RawMessage{i.Key, i.APIKey} {
-		k := APIKey{ID: cmp.Or(i.KeyID, id)}
-		if json.Unmarshal(raw, &k.Key) == nil && k.Key != "" {
-			return k
+		var text Secret
+		if json.Unmarshal(raw, &text) == nil && text != "" {
+			return APIKey{ID: cmp.Or(i.KeyID, id), Key: text}
 		}
-		if k = (APIKey{}); json.Unmarshal(raw, &k) == nil && k.Key != "" {
-			return k
+		var object APIKey
+		if json.Unmarshal(raw, &object) == nil && object.Key != "" {
+			return object
 		}
 	}
 	return APIKey{}

@@ -64,6 +64,7 @@ func (c *Client) Team(ctx context.Context, id int64) (*Team, error) {
 	case !IsUnsupported(err):
 		return nil, err
 	}
+	// The server cannot return a single team.
 	r.path, r.optional = "/api/teams", false
 	all, err := list[Team](ctx, c, r)
 	if err != nil {

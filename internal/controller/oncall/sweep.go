@@ -50,22 +50,20 @@ func (s *Sweeper) Sweep(ctx context.Context) error {
 		if c.Owner.UID == "" {
 			continue
 		}
-		gone, err := s.gone(ctx, c.Owner)
+		gone, err := s.ownerGone(ctx, c.Owner)
 		switch {
 		case err != nil:
-		case !gone:
-			continue
-		case c.Owner.Kind == v1alpha1.BootstrapKind && c.AnyToken() != "":
-			err = s.Store.Retain(ctx, c)
-		default:
-			err = s.Store.Delete(ctx, c)
+			errs = append(errs, err)
+		case gone && c.Owner.Kind == v1alpha1.BootstrapKind && c.AnyToken() != "":
+			errs = append(errs, s.Store.Retain(ctx, c))
+		case gone:
+			errs = append(errs, s.Store.Delete(ctx, c))
 		}
-		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-func (s *Sweeper) gone(ctx context.Context, o credential.Owner) (bool, error) {
+func (s *Sweeper) ownerGone(ctx context.Context, o credential.Owner) (bool, error) {
 	m := &metav1.PartialObjectMetadata{}
 	m.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind(o.Kind))
 	n := types.NamespacedName{Namespace: o.Namespace, Name: o.Name}

@@ -27,6 +27,14 @@ const (
 	reasonRetained     event.Reason = "RetainedCredential"
 )
 
+// An adminKeySource is the origin of an administrator's key.
+type adminKeySource int
+
+const (
+	fromFirstUser adminKeySource = iota
+	fromSpec
+)
+
 // acquireKey gets an API key for the provider's service account. It tries, in this order: the
 // credential of a deleted Bootstrap, the stored key of the server's first user, the administrator's
 // key in the spec, and creating the first user.
@@ -37,7 +45,7 @@ func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error
 		}
 	}
 	if e.cred.AdminToken != "" {
-		if err := e.ensureAccount(ctx, mg, e.cred.AdminToken, false); !terdut.IsUnauthorized(err) {
+		if err := e.ensureAccount(ctx, mg, e.cred.AdminToken, fromFirstUser); !terdut.IsUnauthorized(err) {
 			return err
 		}
 		e.cred.AdminToken = "" // The server was reset.
@@ -47,35 +55,35 @@ func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error
 		return err
 	}
 	if key != "" {
-		if err := e.ensureAccount(ctx, mg, key, true); !terdut.IsUnauthorized(err) {
+		if err := e.ensureAccount(ctx, mg, key, fromSpec); !terdut.IsUnauthorized(err) {
 			return err
 		}
 	}
 	if err := e.createFirstUser(ctx, mg, adminKeyVersion); err != nil {
 		return err
 	}
-	return e.ensureAccount(ctx, mg, e.cred.AdminToken, false)
+	return e.ensureAccount(ctx, mg, e.cred.AdminToken, fromFirstUser)
 }
 
-// reserveCredential stores a credential before the server issues a key. It takes over the
-// credential of a previous object with the same name and server.
+// reserveCredential stores the credential, the Secret for the key, before the server issues a key
+// that it shows only once. It takes over that of a previous object with the same name and server.
 func (e *external) reserveCredential(ctx context.Context, mg *v1alpha1.Bootstrap) (err error) {
-	c := e.cred
-	if !c.Stored() {
-		c.Endpoint, c.Trigger = e.server.Endpoint(), trigger(mg)
-		if c.NamespaceUID, err = e.namespaceUID(ctx, mg); err != nil {
+	cred := e.cred
+	if !cred.Stored() {
+		cred.Endpoint, cred.Trigger = e.server.Endpoint(), trigger(mg)
+		if cred.NamespaceUID, err = e.namespaceUID(ctx, mg); err != nil {
 			return err
 		}
 	}
-	old, err := e.store.Predecessor(ctx, c)
-	if err != nil || (old == nil && c.Stored()) {
+	old, err := e.store.Predecessor(ctx, cred)
+	if err != nil || (old == nil && cred.Stored()) {
 		return err
 	}
 	if old != nil {
-		c.Inherit(old)
+		cred.Inherit(old)
 	}
-	c.CABundle = e.caBundle
-	if err := e.store.Save(ctx, c); err != nil || old == nil {
+	cred.CABundle = e.caBundle
+	if err := e.store.Save(ctx, cred); err != nil || old == nil {
 		return err
 	}
 	e.Event(mg, reasonTakenOver, "took over the credential that was retained for this server")
@@ -103,11 +111,11 @@ func (e *external) namespaceUID(ctx context.Context, mg *v1alpha1.Bootstrap) (ty
 // createFirstUser creates the first user of the server. This is the only request without a key, and
 // the server accepts it once.
 func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, adminKeyVersion string) error {
-	c, p := e.cred, mg.Spec.ForProvider
+	cred, p := e.cred, mg.Spec.ForProvider
 	b, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
 	if terdut.IsForbidden(err) {
-		c.FailedAttempt = adminKeyVersion
-		if err := e.store.Save(ctx, c); err != nil {
+		cred.FailedAttempt = adminKeyVersion
+		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
 		return errStateLost
@@ -116,10 +124,10 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 		return err
 	}
 	// The server is new, so the stored account and its keys belong to a previous server.
-	c.Server, c.AdminToken = string(uuid.NewUUID()), b.Key.Key
-	c.AccountExisted, c.CreatingAccount, c.CreatingKey, c.FailedAttempt = false, false, false, ""
-	c.ClearAccount()
-	if err := e.store.SaveKey(ctx, c); err != nil {
+	cred.Server, cred.AdminToken = string(uuid.NewUUID()), b.Key.Key
+	cred.AccountExisted, cred.CreatingAccount, cred.CreatingKey, cred.FailedAttempt = false, false, false, ""
+	cred.ClearAccount()
+	if err := e.store.SaveKey(ctx, cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonBootstrapped, "created the first user %q of the server", p.AdminUsername)
@@ -128,8 +136,8 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 
 // ensureAccount creates the service account with an administrator's key, or a key for an existing
 // one. With a key from the spec, the account can be one that existed before.
-func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret, fromSpec bool) error {
-	c, name, cl := e.cred, mg.Spec.ForProvider.ServiceAccountName, e.server.WithToken(admin)
+func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret, source adminKeySource) error {
+	cred, name, cl := e.cred, mg.Spec.ForProvider.ServiceAccountName, e.server.WithToken(admin)
 	a, err := cl.FindServiceAccount(ctx, name)
 	switch {
 	case err != nil:
@@ -140,11 +148,11 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 		return report.Stopped(v1alpha1.ReasonConflict,
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
-	if a.ID != c.ServiceAccountID {
+	if a.ID != cred.ServiceAccountID {
 		// The account results from an interrupted create of this object, or has another owner.
-		c.ClearAccount()
-		c.ServiceAccountID, c.CreatingKey = a.ID, c.CreatingAccount
-		c.AccountExisted = fromSpec && !c.CreatingAccount
+		cred.ClearAccount()
+		cred.ServiceAccountID, cred.CreatingKey = a.ID, cred.CreatingAccount
+		cred.AccountExisted = source == fromSpec && !cred.CreatingAccount
 	}
 	return e.createKey(ctx, mg, cl)
 }
@@ -152,11 +160,11 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 // createAccount creates the account, whose name must be free. It first stores this intent in the
 // credential, to recognise the account after an interruption.
 func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
-	c, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
-	firstAttempt := !c.CreatingAccount
+	cred, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
+	firstAttempt := !cred.CreatingAccount
 	if firstAttempt {
-		c.CreatingAccount, c.CreatingKey, c.LastKeyID = true, true, 0
-		if err := e.store.Save(ctx, c); err != nil {
+		cred.CreatingAccount, cred.CreatingKey, cred.LastKeyID = true, true, 0
+		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
 	}
@@ -164,12 +172,12 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 	if err != nil {
 		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so an account that appears later has another owner.
-			c.CreatingAccount, c.CreatingKey = false, false
-			err = errors.Join(err, e.store.Save(ctx, c))
+			cred.CreatingAccount, cred.CreatingKey = false, false
+			err = errors.Join(err, e.store.Save(ctx, cred))
 		}
 		return err
 	}
-	c.AccountExisted = false
+	cred.AccountExisted = false
 	if err := e.storeKey(ctx, mg, n.ID, n.Key, firstAttempt && !n.OtherKey); err != nil {
 		return err
 	}

@@ -79,8 +79,11 @@ func usersOf(kube client.Reader, store *credential.Store) handler.MapFunc {
 func watchTeams(kube client.Reader) func(*builder.Builder) {
 	used := func(ctx context.Context, o client.Object) []reconcile.Request {
 		kind, n, ok := connect.ConfigRef(o)
+		if !ok || kind != connect.KindProviderConfig {
+			return nil
+		}
 		pc := &v1alpha1.ProviderConfig{}
-		if !ok || kind != connect.KindProviderConfig || kube.Get(ctx, n, pc) != nil || pc.Spec.BootstrapRef == nil {
+		if kube.Get(ctx, n, pc) != nil || pc.Spec.BootstrapRef == nil {
 			return nil
 		}
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: n.Namespace, Name: pc.Spec.BootstrapRef.Name}}}

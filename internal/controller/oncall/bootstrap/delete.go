@@ -79,8 +79,8 @@ func (e *external) retain(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 
 // removeAccount carries out the action for the state of the account, and verifies the result.
 func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) error {
-	c := e.cred
-	cl, err := e.terdut.Client(c.Endpoint, c.CABundle, c.AnyToken())
+	cred := e.cred
+	cl, err := e.terdut.Client(cred.Endpoint, cred.CABundle, cred.AnyToken())
 	if err != nil {
 		return err
 	}
@@ -90,12 +90,12 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	}
 	// Store the intent first. After an interruption, a rejected key then means that the deletion
 	// succeeded.
-	c.CreatingAccount, c.DeletingAccount = false, true
-	if err := e.store.Save(ctx, c); err != nil {
+	cred.CreatingAccount, cred.DeletingAccount = false, true
+	if err := e.store.Save(ctx, cred); err != nil {
 		return err
 	}
 	if state == exclusive {
-		err = cl.DeleteServiceAccount(ctx, c.ServiceAccountID)
+		err = cl.DeleteServiceAccount(ctx, cred.ServiceAccountID)
 	} else {
 		err = e.revokeOwnKeys(ctx, cl)
 	}
@@ -105,29 +105,29 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if state, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
 		return err
 	}
-	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", c.ServiceAccountID), v1alpha1.ReasonUnreachable)
+	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", cred.ServiceAccountID), v1alpha1.ReasonUnreachable)
 }
 
 // readAccountState reads the keys of the account from the server and derives its state.
 func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, error) {
-	c := e.cred
-	if c.ServiceAccountID == 0 {
+	cred := e.cred
+	if cred.ServiceAccountID == 0 {
 		// The create was interrupted before the id was stored.
 		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 		if a == nil {
 			return removed, err
 		}
-		c.ServiceAccountID, c.AccountExisted = a.ID, !c.CreatingAccount
+		cred.ServiceAccountID, cred.AccountExisted = a.ID, !cred.CreatingAccount
 	}
 	ownedByOther := func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) }
 	switch err := e.listKeys(ctx, cl); {
-	case terdut.IsNotFound(err), terdut.IsUnauthorized(err) && c.DeletingAccount: // The deletion also revokes the key of the client.
+	case terdut.IsNotFound(err), terdut.IsUnauthorized(err) && cred.DeletingAccount: // The deletion also revokes the key of the client.
 		return removed, nil
 	case err != nil:
 		return 0, err
-	case !c.AccountExisted && !e.keysHidden && !slices.ContainsFunc(e.keys, ownedByOther):
+	case !cred.AccountExisted && !e.keysHidden && !slices.ContainsFunc(e.keys, ownedByOther):
 		return exclusive, nil
-	case c.Complete() || len(e.unusedKeys()) > 0:
+	case cred.Complete() || len(e.unusedKeys()) > 0:
 		return shared, nil
 	}
 	return removed, nil

@@ -12,6 +12,9 @@ import (
 // Several control planes can use one account, and each has its own key. So an object revokes only
 // the keys that it has created. Keys of interrupted attempts are recognised by their id, because
 // the server numbers keys in the order of their creation.
+//
+// The credential (e.cred) is the Secret that stores the progress. RetiredKeyID is the previous key.
+// CreatingKey is set while interrupted attempts may have left keys with an id above LastKeyID.
 
 // rotate creates a new key if the spec requests one, and then revokes the previous one.
 func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap) error {
@@ -55,13 +58,13 @@ func (e *external) currentKeyListed() bool {
 // ownsKey reports whether this object has created a key: the current one, the previous one, or one
 // of an interrupted attempt.
 func (e *external) ownsKey(id int64) bool {
-	c := e.cred
-	if id == c.KeyID || id == c.RetiredKeyID {
+	cred := e.cred
+	if id == cred.KeyID || id == cred.RetiredKeyID {
 		return true
 	}
 	// The attempts began after LastKeyID, and ended when a new key was stored.
-	newKeyStored := c.KeyID > c.LastKeyID
-	return c.CreatingKey && id > c.LastKeyID && (!newKeyStored || id < c.KeyID)
+	newKeyStored := cred.KeyID > cred.LastKeyID
+	return cred.CreatingKey && id > cred.LastKeyID && (!newKeyStored || id < cred.KeyID)
 }
 
 // unusedKeys returns the keys that this object has created and does not use.
@@ -81,77 +84,78 @@ func (e *external) unusedKeys() []int64 {
 // createKey creates and stores a key of the account. It first stores the highest id of the existing
 // keys, to recognise the keys of interrupted attempts.
 func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
-	c := e.cred
-	if c.RetiredKeyID != 0 {
+	cred := e.cred
+	if cred.RetiredKeyID != 0 {
 		// The credential can store only one previous key.
-		if err := cl.DeleteServiceAccountKey(ctx, c.ServiceAccountID, c.RetiredKeyID); err != nil && !terdut.IsNotFound(err) {
+		if err := cl.DeleteServiceAccountKey(ctx, cred.ServiceAccountID, cred.RetiredKeyID); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
-		c.RetiredKeyID = 0
+		cred.RetiredKeyID = 0
 	}
-	firstAttempt := !c.CreatingKey
+	firstAttempt := !cred.CreatingKey
 	if firstAttempt {
 		if err := e.listKeys(ctx, cl); err != nil {
 			return err
 		}
 		// If the server cannot list keys, those of interrupted attempts remain. No client has ever
 		// received them.
-		c.CreatingKey, c.LastKeyID = !e.keysHidden, 0
+		cred.CreatingKey, cred.LastKeyID = !e.keysHidden, 0
 		for _, k := range e.keys {
-			c.LastKeyID = max(c.LastKeyID, k.ID)
+			cred.LastKeyID = max(cred.LastKeyID, k.ID)
 		}
-		if err := e.store.Save(ctx, c); err != nil {
+		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
 	}
-	k, err := cl.CreateServiceAccountKey(ctx, c.ServiceAccountID)
+	k, err := cl.CreateServiceAccountKey(ctx, cred.ServiceAccountID)
 	if err != nil {
 		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so a key that appears later has another owner.
-			c.CreatingKey = false
-			err = errors.Join(err, e.store.Save(ctx, c))
+			cred.CreatingKey = false
+			err = errors.Join(err, e.store.Save(ctx, cred))
 		}
 		return err
 	}
-	if err := e.storeKey(ctx, mg, c.ServiceAccountID, *k, firstAttempt); err != nil {
+	if err := e.storeKey(ctx, mg, cred.ServiceAccountID, *k, firstAttempt); err != nil {
 		return err
 	}
-	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, c.ServiceAccountID)
+	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, cred.ServiceAccountID)
 	return nil
 }
 
 // storeKey stores a new key and deletes that of the first user. If the first attempt was
 // successful, there are no keys of interrupted attempts.
 func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey, firstAttempt bool) error {
-	c := e.cred
-	c.SetKey(account, k, trigger(mg))
-	c.AdminToken, c.FailedAttempt, c.CreatingAccount, c.CABundle = "", "", false, e.caBundle
-	c.CreatingKey = c.CreatingKey && !firstAttempt
-	return e.store.SaveKey(ctx, c)
+	cred := e.cred
+	cred.SetKey(account, k, trigger(mg))
+	cred.CABundle = e.caBundle
+	cred.AdminToken, cred.FailedAttempt, cred.CreatingAccount = "", "", false
+	cred.CreatingKey = cred.CreatingKey && !firstAttempt
+	return e.store.SaveKey(ctx, cred)
 }
 
 // revokeUnusedKeys revokes the unused keys of this object. They stay in the credential until the
 // next reconcile has verified that they are gone.
 func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
-	c, unused := e.cred, e.unusedKeys()
+	cred, unused := e.cred, e.unusedKeys()
 	if !e.keysHidden && !e.currentKeyListed() {
 		unused = nil
 	}
 	for _, id := range unused {
-		if err := cl.DeleteServiceAccountKey(ctx, c.ServiceAccountID, id); err != nil && !terdut.IsNotFound(err) {
+		if err := cl.DeleteServiceAccountKey(ctx, cred.ServiceAccountID, id); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
-		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", id, c.ServiceAccountID)
+		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", id, cred.ServiceAccountID)
 	}
-	previous := *c
+	previous := *cred
 	if e.keysHidden {
-		c.RetiredKeyID = 0 // Keys of interrupted attempts are revoked when the server can list keys.
+		cred.RetiredKeyID = 0 // Keys of interrupted attempts are revoked when the server can list keys.
 	} else if e.currentKeyListed() && len(unused) == 0 {
-		c.RetiredKeyID, c.CreatingKey, c.LastKeyID = 0, false, 0
+		cred.RetiredKeyID, cred.CreatingKey, cred.LastKeyID = 0, false, 0
 	}
-	c.FailedAttempt, c.CABundle = "", e.caBundle
-	if previous == *c {
+	cred.FailedAttempt, cred.CABundle = "", e.caBundle
+	if previous == *cred {
 		return nil
 	}
-	return e.store.Save(ctx, c)
+	return e.store.Save(ctx, cred)
 }

@@ -71,7 +71,8 @@ func referenceOf(o client.Object, t *Team) (identity.Reference, error) {
 
 // upToDate reports whether the server has the wanted values, or has stored them in another form.
 func (b *binding) upToDate(want, stored Item) bool {
-	return slices.Equal(want.Values, stored.Values) || (b != nil && slices.Equal(b.Sent, want.Values) && slices.Equal(b.Stored, stored.Values))
+	storedInOtherForm := b != nil && slices.Equal(b.Sent, want.Values) && slices.Equal(b.Stored, stored.Values)
+	return storedInOtherForm || slices.Equal(want.Values, stored.Values)
 }
 
 // newBinding returns the binding to store before the item is created.

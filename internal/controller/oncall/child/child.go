@@ -103,7 +103,7 @@ func (k Kind[T]) Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[T] {
 func (c *Connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
 	t, err := c.teamOf(ctx, mg)
 	if w := (*waitError)(nil); errors.As(err, &w) {
-		return &external[T]{Connector: c, wait: w}, nil
+		return &external[T]{Connector: c, waitErr: w}, nil
 	}
 	if err != nil {
 		return nil, c.Fail(mg, err)

@@ -22,11 +22,11 @@ import (
 type external[T setup.Object] struct {
 	*Connector[T]
 
-	// wait is set if the team is not available. Then the other fields are not set.
-	wait  *waitError
-	team  *Team
-	items Items
-	plan  plan
+	// waitErr is set if the team is not available. Then the other fields are not set.
+	waitErr *waitError
+	team    *Team
+	items   Items
+	plan    plan
 }
 
 // facts are the state of the server and of the other objects of the Team.
@@ -61,7 +61,7 @@ type plan struct {
 }
 
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
-	if w := e.wait; w != nil {
+	if w := e.waitErr; w != nil {
 		if !meta.WasDeleted(mg) || (created(mg) && !w.absent) {
 			return e.Wait(mg, v1alpha1.ReasonWaitingForTeam, w.message), nil
 		}
@@ -107,7 +107,8 @@ func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
 	if f.siblings, err = e.siblingsOf(ctx, mg); err != nil {
 		return f, err
 	}
-	if !f.teamGone && !e.team.leaving && !meta.WasDeleted(mg) && !setup.OnlyObserves(mg) {
+	removesItem := e.team.leaving || meta.WasDeleted(mg)
+	if !f.teamGone && !removesItem && !setup.OnlyObserves(mg) {
 		f.want, err = e.items.Want(ctx)
 	}
 	return f, err
@@ -115,6 +116,7 @@ func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
 
 // decide returns the plan for an object, or a StopError if a user must act first.
 func (e *external[T]) decide(mg T, f facts) (plan, error) {
+	// Both lookup errors are returned later, because they must not block a deletion or a move.
 	ref, invalidIDErr := referenceOf(mg, e.team)
 	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
 		// Adopt an identical policy on the server, as if this object had created it.
@@ -146,17 +148,24 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
 			e.kind.Noun, own.ID, f.siblings[owningSibling].name, meta.AnnotationKeyExternalName)
 	}
+	return e.planChanges(mg, f, ref, own)
+}
+
+// planChanges returns the plan that creates, replaces or updates the object's own item.
+func (e *external[T]) planChanges(mg T, f facts, ref identity.Reference, own *Item) (plan, error) {
 	replace, err := e.items.Check(own)
 	if err != nil {
 		return plan{}, err
 	}
 	p := plan{want: f.want, own: own, create: own == nil || replace}
 	if own == nil {
-		if err := e.conflict(f); err != nil && !ref.TrustID {
+		err := e.conflict(f)
+		if err != nil && !ref.TrustID {
 			// The team was recreated, so the external name is stale. Remove it first. The next
 			// reconcile reports the conflict, and a user can adopt the item by setting its id.
 			return plan{forget: true}, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return plan{}, err
 		}
 		return p, nil

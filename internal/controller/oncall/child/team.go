@@ -51,62 +51,74 @@ type waitError struct {
 // Error implements error.
 func (e *waitError) Error() string { return e.message }
 
-func wait(format string, args ...any) error { return &waitError{message: fmt.Sprintf(format, args...)} }
+func waitErrorf(format string, args ...any) error {
+	return &waitError{message: fmt.Sprintf(format, args...)}
+}
 
 // teamOf returns the team of an object, or a waitError. If the spec now refers to another Team, it
 // returns the previous one until the item there is deleted. Endpoint, id and API key are from the
 // Secret in the provider's namespace, never from a spec or a status.
 func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, error) {
-	b := bindingOf(mg)
-	var boundTeam *v1alpha1.Team
-	if b != nil {
-		// The Team that the item was created in.
-		l := &v1alpha1.TeamList{}
-		if err := c.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
-			return nil, fmt.Errorf("cannot list Teams: %w", err)
-		}
-		if i := slices.IndexFunc(l.Items, func(o v1alpha1.Team) bool { return o.GetUID() == b.Team }); i >= 0 {
-			boundTeam = &l.Items[i]
-		}
+	boundTeam, err := c.boundTeamOf(ctx, mg)
+	if err != nil {
+		return nil, err
 	}
 	deleted := meta.WasDeleted(mg)
 	switch {
 	case deleted && !created(mg):
-		return nil, wait("nothing was created")
+		return nil, waitErrorf("nothing was created")
 	case deleted && boundTeam != nil:
-		return c.open(ctx, boundTeam)
+		return c.connectTeam(ctx, boundTeam)
 	}
-	mayDelete := managed.NewManagementPoliciesResolver(true, mg.GetManagementPolicies()).ShouldDelete()
+	const policiesEnabled = true
+	mayDelete := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies()).ShouldDelete()
 	current, err := c.resolve(ctx, mg)
 	switch {
 	case err != nil:
 		return nil, err
 	case deleted:
-		return c.open(ctx, current)
+		return c.connectTeam(ctx, current)
 	case boundTeam != nil && boundTeam.GetUID() != current.GetUID() && mayDelete:
-		team, err := c.open(ctx, boundTeam)
+		team, err := c.connectTeam(ctx, boundTeam)
 		if err == nil {
 			team.leaving = true
 		}
 		return team, err
 	case meta.WasDeleted(current):
-		return nil, wait("Team %q is being deleted", current.Name)
+		return nil, waitErrorf("Team %q is being deleted", current.Name)
 	}
-	team, err := c.open(ctx, current)
+	team, err := c.connectTeam(ctx, current)
 	if err != nil {
 		return nil, err
 	}
 	return team, c.checkAllowed(ctx, team)
 }
 
-// open returns a Team with a client, or a waitError if it has no API key.
-func (c *Connector[T]) open(ctx context.Context, o *v1alpha1.Team) (*Team, error) {
+// boundTeamOf returns the Team that the object's item (its policy, switch or integration) was
+// created in, or nil. The binding annotation has the uid of that Team.
+func (c *Connector[T]) boundTeamOf(ctx context.Context, mg setup.Object) (*v1alpha1.Team, error) {
+	b := bindingOf(mg)
+	if b == nil {
+		return nil, nil
+	}
+	l := &v1alpha1.TeamList{}
+	if err := c.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
+		return nil, fmt.Errorf("cannot list Teams: %w", err)
+	}
+	if i := slices.IndexFunc(l.Items, func(o v1alpha1.Team) bool { return o.GetUID() == b.Team }); i >= 0 {
+		return &l.Items[i], nil
+	}
+	return nil, nil
+}
+
+// connectTeam returns a Team with a client, or a waitError if it has no API key.
+func (c *Connector[T]) connectTeam(ctx context.Context, o *v1alpha1.Team) (*Team, error) {
 	cred, err := c.credentials.Team(ctx, o)
 	if err != nil {
 		return nil, connect.WithReason(err, connect.ReasonOf(err, v1alpha1.ReasonConfigNotReady))
 	}
 	if !cred.Complete() || cred.TeamID == 0 {
-		return nil, wait("waiting for the API key of Team %q", o.Name)
+		return nil, waitErrorf("waiting for the API key of Team %q", o.Name)
 	}
 	cl, err := c.clients.For(cred)
 	if err != nil {
@@ -129,7 +141,7 @@ func (c *Connector[T]) checkAllowed(ctx context.Context, team *Team) error {
 	}
 	denied, err := consent.Denied(ctx, c.Kube, pc, team.Object.Namespace)
 	if err == nil && denied != "" {
-		err = wait("Team %q must not be changed: %s", team.Object.Name, denied)
+		err = waitErrorf("Team %q must not be changed: %s", team.Object.Name, denied)
 	}
 	return err
 }
@@ -163,7 +175,7 @@ func (c *Connector[T]) resolve(ctx context.Context, mg client.Object) (*v1alpha1
 		names[i] = l.Items[i].Name
 	}
 	slices.Sort(names)
-	return nil, wait("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
+	return nil, waitErrorf("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
 }
 
 // A sibling is another object of the same kind that refers to the same Team.

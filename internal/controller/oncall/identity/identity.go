@@ -57,9 +57,7 @@ func (r Reference) Find(items []Item, ownedByOther func(Item) bool) (*Item, erro
 	var own *Item
 	var ids []int64
 	for _, i := range items {
-		matchesCreate := r.Unfinished != nil && SameName(r.Unfinished.Name, i.Name) && i.Detail == r.Unfinished.Detail && !ownedByOther(i)
-		matchesID := i.ID == r.ID && (r.TrustID || (SameName(r.Name, i.Name) && !ownedByOther(i)))
-		if matchesCreate || matchesID {
+		if r.matchesCreate(i, ownedByOther) || r.matchesID(i, ownedByOther) {
 			own, ids = &i, append(ids, i.ID)
 		}
 	}
@@ -68,6 +66,18 @@ func (r Reference) Find(items []Item, ownedByOther func(Item) bool) (*Item, erro
 		return nil, fmt.Errorf("the result of an interrupted create has one of the ids %v: delete all but one of them", ids)
 	}
 	return own, nil
+}
+
+func (r Reference) matchesCreate(i Item, ownedByOther func(Item) bool) bool {
+	sameProperties := r.Unfinished != nil && SameName(r.Unfinished.Name, i.Name) && i.Detail == r.Unfinished.Detail
+	return sameProperties && !ownedByOther(i)
+}
+
+func (r Reference) matchesID(i Item, ownedByOther func(Item) bool) bool {
+	if i.ID != r.ID {
+		return false
+	}
+	return r.TrustID || (SameName(r.Name, i.Name) && !ownedByOther(i))
 }
 
 // ExternalID returns the id in the external name of an object, or 0 if there is none. It returns a

@@ -102,7 +102,8 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 	id := fmt.Sprint(own.ID)
 	contentDeleted := !s.complete && s.webhookOf == id
 	hasOtherWebhook := s.complete && s.webhookOf != id && s.webhookOf != ""
-	if s.object == nil || s.ownedByOther || contentDeleted || hasOtherWebhook {
+	secretLost := s.object == nil || s.ownedByOther
+	if secretLost || contentDeleted || hasOtherWebhook {
 		return false, report.Stopped(v1alpha1.ReasonWebhookSecretLost,
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
 			n.mg.Spec.ForProvider.SecretName)

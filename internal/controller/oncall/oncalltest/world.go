@@ -210,7 +210,8 @@ func (w *World) ExpectReady(o setup.Object, want xpv2.ConditionReason) {
 		return
 	}
 	c := o.GetCondition(xpv2.TypeReady)
-	if c.Reason != want || (c.Status == corev1.ConditionTrue) != (want == xpv2.ReasonAvailable) {
+	isReady, wantReady := c.Status == corev1.ConditionTrue, want == xpv2.ReasonAvailable
+	if c.Reason != want || isReady != wantReady {
 		w.T.Errorf("%T %s: Ready is %s %s (%s), want reason %s", o, o.GetName(), c.Status, c.Reason, c.Message, want)
 	}
 }

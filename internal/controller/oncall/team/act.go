@@ -36,53 +36,53 @@ const (
 // Secret, so that the next reconcile can continue after an interruption.
 func (e *external) act(ctx context.Context, mg *v1alpha1.Team) error {
 	for _, s := range e.plan.steps {
-		if err := e.do(ctx, mg, s); err != nil {
+		if err := e.runStep(ctx, mg, s); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (e *external) do(ctx context.Context, mg *v1alpha1.Team, s step) error {
-	c, cl, name := e.cred, e.server.Client, nameOf(mg)
+func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error {
+	cred, cl, name := e.cred, e.server.Client, nameOf(mg)
 	switch s {
 	case createTeam:
 		return e.create(ctx, mg)
 	case takeOverTeam:
 		return e.takeOver(ctx, mg)
 	case renameTeam:
-		if err := cl.RenameTeam(ctx, c.TeamID, name); err != nil {
+		if err := cl.RenameTeam(ctx, cred.TeamID, name); err != nil {
 			return err
 		}
-		e.Event(mg, reasonRenamed, "renamed team %d from %q to %q", c.TeamID, e.plan.own.Name, name)
-		t, err := cl.Team(ctx, c.TeamID)
+		e.Event(mg, reasonRenamed, "renamed team %d from %q to %q", cred.TeamID, e.plan.own.Name, name)
+		t, err := cl.Team(ctx, cred.TeamID)
 		if err != nil {
 			return err
 		}
 		e.setTeam(name, t)
-		return e.store.Save(ctx, c)
+		return e.store.Save(ctx, cred)
 	case storeTeam:
 		e.setTeam(name, e.plan.own)
-		return e.store.Save(ctx, c)
+		return e.store.Save(ctx, cred)
 	case deleteAccount:
 		return e.deleteAccount(ctx, mg)
 	case createAccount:
-		n, err := cl.CreateServiceAccount(ctx, accountName(mg), terdut.ScopeTeam, c.TeamID)
+		n, err := cl.CreateServiceAccount(ctx, accountName(mg), terdut.ScopeTeam, cred.TeamID)
 		if err != nil {
 			return err // The next observation finds an account whose creation was interrupted.
 		}
-		e.Event(mg, reasonAccount, "created service account %d of team %d", n.ID, c.TeamID)
-		c.SetKey(n.ID, n.Key, trigger(mg))
-		return e.store.SaveKey(ctx, c)
+		e.Event(mg, reasonAccount, "created service account %d of team %d", n.ID, cred.TeamID)
+		cred.SetKey(n.ID, n.Key, trigger(mg))
+		return e.store.SaveKey(ctx, cred)
 	case createKey:
 		return e.createKey(ctx, mg)
 	case revokeKeys:
 		return e.revokeKeys(ctx, mg)
 	case setGroups:
-		if err := cl.WithToken(c.Token).SetTeamGroups(ctx, c.TeamID, e.plan.member, e.plan.owner); err != nil {
+		if err := cl.WithToken(cred.Token).SetTeamGroups(ctx, cred.TeamID, e.plan.member, e.plan.owner); err != nil {
 			return err
 		}
-		e.Event(mg, reasonGroups, "set the OIDC groups of team %d", c.TeamID)
+		e.Event(mg, reasonGroups, "set the OIDC groups of team %d", cred.TeamID)
 		if e.plan.own.HidesGroups {
 			return e.storeGroups(ctx, mg)
 		}
@@ -93,13 +93,13 @@ func (e *external) do(ctx context.Context, mg *v1alpha1.Team, s step) error {
 // create creates the team. It stores the name before the request and the id after it, so that the
 // next reconcile finds the team after an interruption.
 func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
-	c, name := e.cred, nameOf(mg)
+	cred, name := e.cred, nameOf(mg)
 	end, ok := e.creates.Start(e.server.Endpoint + " " + identity.Folded(name))
 	if !ok {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a team with the name %q", name)
 	}
 	defer end()
-	firstAttempt := c.PendingTeamName != name
+	firstAttempt := cred.PendingTeamName != name
 	if firstAttempt {
 		// Another object may have created it since Observe. A name that differs only in case counts
 		// as taken, because some servers ignore case: after an interruption, that team would look
@@ -111,10 +111,10 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 				return report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, t.Name)
 			}
 		}
-		c.TeamID, c.TeamName, c.TeamNameOnServer, c.PendingTeamName = 0, "", "", name
-		c.ClearAccount()
+		cred.TeamID, cred.TeamName, cred.TeamNameOnServer, cred.PendingTeamName = 0, "", "", name
+		cred.ClearAccount()
 		e.setServer()
-		if err := e.store.Save(ctx, c); err != nil {
+		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
 		if r := e.plan.recreateReason; r != "" {
@@ -125,14 +125,14 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 	if err != nil {
 		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so a team that appears later has another owner.
-			c.PendingTeamName = ""
-			err = errors.Join(err, e.store.Save(ctx, c))
+			cred.PendingTeamName = ""
+			err = errors.Join(err, e.store.Save(ctx, cred))
 		}
 		return err
 	}
 	e.plan.own = t
 	e.setTeam(name, t)
-	if err := e.store.SaveKey(ctx, c); err != nil {
+	if err := e.store.SaveKey(ctx, cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonCreated, "created team %d %q", t.ID, t.Name)
@@ -148,10 +148,10 @@ func (e *external) takeOver(ctx context.Context, mg *v1alpha1.Team) error {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object takes over team %d", t.ID)
 	}
 	defer end()
-	if holder, err := e.holder(ctx, mg, t.ID); err != nil {
+	if other, err := e.otherOwner(ctx, mg, t.ID); err != nil {
 		return err
-	} else if holder != "" {
-		return report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", t.ID, holder)
+	} else if other != "" {
+		return report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", t.ID, other)
 	}
 	e.setTeam(t.Name, t)
 	if err := e.store.SaveKey(ctx, e.cred); err != nil {
@@ -163,11 +163,11 @@ func (e *external) takeOver(ctx context.Context, mg *v1alpha1.Team) error {
 
 // setTeam sets the team and the server in the credential.
 func (e *external) setTeam(name string, t *terdut.Team) {
-	c := e.cred
-	if c.TeamID == 0 {
-		c.Incarnation = string(uuid.NewUUID())
+	cred := e.cred
+	if cred.TeamID == 0 {
+		cred.Incarnation = string(uuid.NewUUID()) // It distinguishes a recreated team with the same id.
 	}
-	c.TeamID, c.TeamName, c.TeamNameOnServer, c.PendingTeamName = t.ID, name, t.Name, ""
+	cred.TeamID, cred.TeamName, cred.TeamNameOnServer, cred.PendingTeamName = t.ID, name, t.Name, ""
 	e.setServer()
 }
 
@@ -186,19 +186,19 @@ func (e *external) storeGroups(ctx context.Context, mg *v1alpha1.Team) error {
 // setServer sets the server and the provider config in the credential. It removes a key that was
 // created for another endpoint.
 func (e *external) setServer() {
-	c, s := e.cred, e.server
-	if c.Endpoint != s.Endpoint {
-		c.ClearAccount()
+	cred, s := e.cred, e.server
+	if cred.Endpoint != s.Endpoint {
+		cred.ClearAccount()
 	}
-	c.Endpoint, c.CABundle, c.Server, c.InstanceKeyOwner, c.Config = s.Endpoint, s.CABundle, s.ID, s.InstanceKeyOwner, configOf(s)
+	cred.Endpoint, cred.CABundle, cred.Server, cred.InstanceKeyOwner, cred.Config = s.Endpoint, s.CABundle, s.ID, s.InstanceKeyOwner, configOf(s)
 }
 
 // createKey creates and stores a key of the account. The previous one is revoked later.
 func (e *external) createKey(ctx context.Context, mg *v1alpha1.Team) error {
-	c, cl, account := e.cred, e.server.Client, e.facts.account.ID
-	if c.RetiredKeyID != 0 {
+	cred, cl, account := e.cred, e.server.Client, e.facts.account.ID
+	if cred.RetiredKeyID != 0 {
 		// The credential can store only one previous key.
-		if err := cl.DeleteServiceAccountKey(ctx, account, c.RetiredKeyID); err != nil && !terdut.IsNotFound(err) {
+		if err := cl.DeleteServiceAccountKey(ctx, account, cred.RetiredKeyID); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
 	}
@@ -207,37 +207,37 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Team) error {
 		return err
 	}
 	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, account)
-	c.SetKey(account, *k, trigger(mg))
-	return e.store.SaveKey(ctx, c)
+	cred.SetKey(account, *k, trigger(mg))
+	return e.store.SaveKey(ctx, cred)
 }
 
 // revokeKeys revokes all keys of the account except the stored one, after it has verified that the
 // server accepts that one.
 func (e *external) revokeKeys(ctx context.Context, mg *v1alpha1.Team) error {
-	c, cl := e.cred, e.server.Client
-	if err := cl.WithToken(c.Token).Verify(ctx); err != nil {
+	cred, cl := e.cred, e.server.Client
+	if err := cl.WithToken(cred.Token).Verify(ctx); err != nil {
 		return err
 	}
-	keys, err := cl.ServiceAccountKeys(ctx, c.ServiceAccountID)
-	if terdut.IsUnsupported(err) && c.RetiredKeyID != 0 {
-		keys = []terdut.KeyInfo{{ID: c.RetiredKeyID}}
+	keys, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
+	if terdut.IsUnsupported(err) && cred.RetiredKeyID != 0 {
+		keys = []terdut.KeyInfo{{ID: cred.RetiredKeyID}}
 	} else if err != nil && !terdut.IsUnsupported(err) {
 		return err
 	}
 	for _, k := range keys {
-		if k.ID == c.KeyID {
+		if k.ID == cred.KeyID {
 			continue
 		}
-		if err := cl.DeleteServiceAccountKey(ctx, c.ServiceAccountID, k.ID); err != nil && !terdut.IsNotFound(err) {
+		if err := cl.DeleteServiceAccountKey(ctx, cred.ServiceAccountID, k.ID); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
-		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", k.ID, c.ServiceAccountID)
+		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", k.ID, cred.ServiceAccountID)
 	}
-	if c.RetiredKeyID == 0 {
+	if cred.RetiredKeyID == 0 {
 		return nil
 	}
-	c.RetiredKeyID = 0
-	return e.store.Save(ctx, c)
+	cred.RetiredKeyID = 0
+	return e.store.Save(ctx, cred)
 }
 
 func (e *external) deleteAccount(ctx context.Context, mg *v1alpha1.Team) error {

@@ -45,24 +45,24 @@ type plan struct {
 }
 
 // decide returns the plan for a Team, or a StopError if a user must act first.
-func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f facts) (p plan, err error) {
-	if p.own, err = find(mg, c, s, f); err != nil {
+func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (p plan, err error) {
+	if p.own, err = findOwnTeam(mg, cred, s, f); err != nil {
 		return p, err
 	}
 	name := nameOf(mg)
-	nameUpToDate := p.own != nil && (p.own.Name == name || (c.TeamName == name && c.TeamNameOnServer == p.own.Name))
+	nameUpToDate := p.own != nil && hasName(cred, p.own, name)
 	for _, t := range f.teams {
-		switch {
-		case nameUpToDate || t.Name != name: // No name conflict.
-		case p.own == nil:
+		if nameUpToDate || t.Name != name {
+			continue
+		}
+		if p.own == nil {
 			return p, report.Stopped(v1alpha1.ReasonConflict,
 				"team %d already has the name %q: choose another displayName, or set the external name to %d to take the team over", t.ID, name, t.ID)
-		default:
-			return p, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, name)
 		}
+		return p, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, name)
 	}
 
-	add := func(s step, needed bool) {
+	addIf := func(needed bool, s step) {
 		if needed {
 			p.steps = append(p.steps, s)
 		}
@@ -70,57 +70,64 @@ func decide(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fa
 	team, account := p.own, f.account
 	if team == nil {
 		switch {
-		case c.TeamID != 0 && serverWasReset(c, s):
-			p.recreateReason = fmt.Sprintf("the server was reset and has lost team %d", c.TeamID)
-		case c.TeamID != 0:
-			p.recreateReason = fmt.Sprintf("team %d was deleted on the server", c.TeamID)
+		case cred.TeamID != 0 && serverWasReset(cred, s):
+			p.recreateReason = fmt.Sprintf("the server was reset and has lost team %d", cred.TeamID)
+		case cred.TeamID != 0:
+			p.recreateReason = fmt.Sprintf("team %d was deleted on the server", cred.TeamID)
 		}
 		team = &terdut.Team{}
-		add(createTeam, true)
+		p.steps = append(p.steps, createTeam)
 	} else {
-		add(takeOverTeam, c.TeamID == 0)
-		add(renameTeam, !nameUpToDate)
-		add(storeTeam, c.TeamID != 0 && nameUpToDate && !credentialUpToDate(c, s, name, team))
+		addIf(cred.TeamID == 0, takeOverTeam)
+		addIf(!nameUpToDate, renameTeam)
+		addIf(cred.TeamID != 0 && nameUpToDate && !credentialUpToDate(cred, s, name, team), storeTeam)
 	}
-	if account != nil && mustReplaceAccount(c, s, f, team) {
-		add(deleteAccount, true)
+	if account != nil && mustReplaceAccount(cred, s, f, team) {
+		p.steps = append(p.steps, deleteAccount)
 		account = nil
 	}
-	add(createAccount, account == nil)
-	needsNewKey := account != nil && (!f.keyWorks || c.Trigger != trigger(mg))
-	add(createKey, needsNewKey)
-	hasUnusedKeys := account != nil && (c.RetiredKeyID != 0 || len(f.keys) > 1)
-	add(revokeKeys, needsNewKey || hasUnusedKeys)
-	p.member, p.owner = groups(mg, c, team)
-	add(setGroups, p.member != nil || p.owner != nil)
+	addIf(account == nil, createAccount)
+	needsNewKey := account != nil && (!f.keyWorks || cred.Trigger != trigger(mg))
+	addIf(needsNewKey, createKey)
+	hasUnusedKeys := account != nil && (cred.RetiredKeyID != 0 || len(f.keys) > 1)
+	addIf(needsNewKey || hasUnusedKeys, revokeKeys)
+	p.member, p.owner = groups(mg, cred, team)
+	addIf(p.member != nil || p.owner != nil, setGroups)
 	return p, nil
+}
+
+// hasName reports whether a team has a name, or the form in which the server has stored that name.
+func hasName(cred *credential.Credential, t *terdut.Team, name string) bool {
+	return t.Name == name || (cred.TeamName == name && cred.TeamNameOnServer == t.Name)
 }
 
 // serverWasReset reports whether the server has lost all teams, because the provider has
 // bootstrapped it again since the team was created.
-func serverWasReset(c *credential.Credential, s *connect.Server) bool {
-	return c.Endpoint == s.Endpoint && c.Server != "" && s.ID != "" && c.Server != s.ID
+func serverWasReset(cred *credential.Credential, s *connect.Server) bool {
+	idsKnown := cred.Server != "" && s.ID != ""
+	return cred.Endpoint == s.Endpoint && idsKnown && cred.Server != s.ID
 }
 
-// find returns the team of the object, or nil. It returns a StopError if the team with the stored
-// id may have another owner.
-func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
+// findOwnTeam returns the team of the object, or nil. It returns a StopError if the team with the
+// stored id may have another owner.
+func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
 	// Only the provider creates an account with this name, so the team with the account is the one
 	// of this object.
-	hasOwnAccount := f.account != nil && f.account.TeamID == c.TeamID
-	ref := identity.Reference{ID: c.TeamID, Name: c.TeamNameOnServer, TrustID: hasOwnAccount}
+	hasOwnAccount := f.account != nil && f.account.TeamID == cred.TeamID
+	ref := identity.Reference{ID: cred.TeamID, Name: cred.TeamNameOnServer, TrustID: hasOwnAccount}
+	// Return if no team on this server can belong to the object. Otherwise, complete the reference.
 	switch {
-	case c.TeamID != 0 && serverWasReset(c, s):
+	case cred.TeamID != 0 && serverWasReset(cred, s):
 		return nil, nil
-	case c.TeamID != 0 && c.Endpoint != s.Endpoint && !hasOwnAccount:
+	case cred.TeamID != 0 && cred.Endpoint != s.Endpoint && !hasOwnAccount:
 		return nil, report.Stopped(v1alpha1.ReasonServerChanged,
 			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
-			s.Endpoint, c.TeamID, c.Endpoint)
-	case c.PendingTeamName != "":
-		ref.Unfinished = &identity.Item{Name: c.PendingTeamName}
-	case c.TeamID == 0 && meta.WasDeleted(mg):
+			s.Endpoint, cred.TeamID, cred.Endpoint)
+	case cred.PendingTeamName != "":
+		ref.Unfinished = &identity.Item{Name: cred.PendingTeamName}
+	case cred.TeamID == 0 && meta.WasDeleted(mg):
 		return nil, nil
-	case c.TeamID == 0:
+	case cred.TeamID == 0:
 		// A user can set the external name to let the object take over a team.
 		ref.ID, _ = identity.ExternalID(mg)
 		ref.TrustID = true
@@ -129,18 +136,18 @@ func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fact
 	for i, t := range f.teams {
 		items[i] = identity.Item{ID: t.ID, Name: t.Name}
 	}
-	own, err := ref.Find(items, func(i identity.Item) bool { return f.holders[i.ID] != "" })
+	own, err := ref.Find(items, func(i identity.Item) bool { return f.managedBy[i.ID] != "" })
 	if err != nil {
 		return nil, report.Stopped(v1alpha1.ReasonConflict, "teams: %s", err)
 	}
-	if own != nil && f.holders[own.ID] != "" {
-		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.holders[own.ID])
+	if own != nil && f.managedBy[own.ID] != "" {
+		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
 	}
 	for i, t := range f.teams {
 		switch {
 		case own != nil && t.ID == own.ID:
 			return &f.teams[i], nil
-		case own == nil && t.ID == c.TeamID:
+		case own == nil && t.ID == cred.TeamID:
 			return nil, report.Stopped(v1alpha1.ReasonConflict,
 				"team %d has another name than before and no service account of this object: it may have another owner", t.ID)
 		}
@@ -150,15 +157,17 @@ func find(mg *v1alpha1.Team, c *credential.Credential, s *connect.Server, f fact
 
 // mustReplaceAccount reports whether the service account has outlived its team, or has a key whose
 // id the provider cannot find. Only deleting the account revokes such a key.
-func mustReplaceAccount(c *credential.Credential, s *connect.Server, f facts, t *terdut.Team) bool {
-	keyIsStored := c.Endpoint == s.Endpoint && c.ServiceAccountID == f.account.ID
+func mustReplaceAccount(cred *credential.Credential, s *connect.Server, f facts, t *terdut.Team) bool {
+	keyIsStored := cred.Endpoint == s.Endpoint && cred.ServiceAccountID == f.account.ID
 	return f.account.TeamID != t.ID || (f.keysHidden && !keyIsStored)
 }
 
 // credentialUpToDate reports whether the credential has the current team and config.
-func credentialUpToDate(c *credential.Credential, s *connect.Server, name string, t *terdut.Team) bool {
-	return c.TeamName == name && c.TeamNameOnServer == t.Name &&
-		c.Endpoint == s.Endpoint && c.CABundle == s.CABundle && c.Server == s.ID && c.InstanceKeyOwner == s.InstanceKeyOwner && c.Config == configOf(s)
+func credentialUpToDate(cred *credential.Credential, s *connect.Server, name string, t *terdut.Team) bool {
+	sameName := cred.TeamName == name && cred.TeamNameOnServer == t.Name
+	sameServer := cred.Endpoint == s.Endpoint && cred.CABundle == s.CABundle && cred.Server == s.ID
+	sameConfig := cred.InstanceKeyOwner == s.InstanceKeyOwner && cred.Config == configOf(s)
+	return sameName && sameServer && sameConfig
 }
 
 // configOf returns the provider config of a server, without its uid.
@@ -176,12 +185,12 @@ const annotationGroups = "oncall.terdut.ryuvia.com/oidc-groups"
 
 // groups returns the OIDC groups to set, or nil if the team has them. It does not change groups
 // that are not in the spec.
-func groups(mg *v1alpha1.Team, c *credential.Credential, t *terdut.Team) (member, owner *string) {
+func groups(mg *v1alpha1.Team, cred *credential.Credential, t *terdut.Team) (member, owner *string) {
 	o := mg.Spec.ForProvider.OIDC
 	switch {
 	case o == nil:
 		return nil, nil
-	case t.HidesGroups && mg.GetAnnotations()[annotationGroups] == encodeGroups(c, o):
+	case t.HidesGroups && mg.GetAnnotations()[annotationGroups] == encodeGroups(cred, o):
 		return nil, nil
 	case t.HidesGroups:
 		return o.MemberGroup, o.OwnerGroup
@@ -193,11 +202,11 @@ func groups(mg *v1alpha1.Team, c *credential.Credential, t *terdut.Team) (member
 	return member, owner
 }
 
-// encodeGroups returns the value of the annotation. It includes the incarnation, because a
-// recreated team has no groups.
-func encodeGroups(c *credential.Credential, o *v1alpha1.OIDCGroups) string {
+// encodeGroups returns the value of the annotation. It includes the incarnation, a random id that
+// changes when the team is recreated, because a recreated team has no groups.
+func encodeGroups(cred *credential.Credential, o *v1alpha1.OIDCGroups) string {
 	b, _ := json.Marshal(o) // It has no type that can fail.
-	return c.Incarnation + " " + string(b)
+	return cred.Incarnation + " " + string(b)
 }
 
 // maxAccountName is the maximum length of the readable part of a service account's name, in bytes.

@@ -69,7 +69,7 @@ func TestDecide(t *testing.T) {
 			spec: func(mg *v1alpha1.Team) { meta.SetExternalName(mg, "7") },
 			cred: func(c *credential.Credential) { *c = credential.Credential{} },
 			facts: func(f *facts) {
-				*f = facts{teams: f.teams, holders: map[int64]string{7: "ops/other"}}
+				*f = facts{teams: f.teams, managedBy: map[int64]string{7: "ops/other"}}
 			},
 			reason: v1alpha1.ReasonConflict,
 		},

@@ -16,68 +16,73 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
 
-// Delete deletes the team, its service account and the credential. It only uses the credential, not
-// the spec.
+// Delete deletes the team, its service account and the credential: the Secret that stores the
+// team's id and API key. It finds the team by the credential, not by the spec.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalDelete, error) {
 	configDeleted, err := e.connectForDelete(ctx)
 	if err == nil {
-		err = e.remove(ctx, mg)
+		err = e.deleteFromServer(ctx, mg)
 	}
 	if !unreachable(err) {
 		e.outages.Reset(e.cred.Endpoint)
 	}
-	switch s := (*report.StopError)(nil); {
-	case err == nil:
-	case configDeleted && unreachable(err) && (e.unusable != nil || e.outages.GracePeriodExpired(e.cred.Endpoint)):
+	if err == nil {
+		return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
+	}
+	if configDeleted && unreachable(err) && e.shouldStopWaiting() {
 		// The provider config is deleted too, so the server may never be reachable again.
 		e.Orphaned(mg, err)
-	case errors.As(err, &s):
-		e.Stop(mg, s.Reason, s.Message)
-		return managed.ExternalDelete{}, nil
-	default:
-		return managed.ExternalDelete{}, e.Fail(mg, err)
+		return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
 	}
-	return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
+	_, err = e.Problem(mg, err) // The credential remains, so the deletion is retried.
+	return managed.ExternalDelete{}, err
+}
+
+// shouldStopWaiting reports whether the provider has no way to connect to the server, or the server
+// has been unreachable for the whole grace period.
+func (e *external) shouldStopWaiting() bool {
+	return e.configErr != nil || e.outages.GracePeriodExpired(e.cred.Endpoint)
 }
 
 // unreachable reports whether the provider cannot use the server: it does not respond, does not
 // accept the key, or the provider config is not usable.
 func unreachable(err error) bool {
-	if terdut.IsUnavailable(err) || terdut.IsNotAPI(err) || terdut.IsUnauthorized(err) || terdut.IsForbidden(err) {
-		return true
-	}
+	noResponse := terdut.IsUnavailable(err) || terdut.IsNotAPI(err)
+	keyRefused := terdut.IsUnauthorized(err) || terdut.IsForbidden(err)
 	r := connect.ReasonOf(err, "")
-	return r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady || r == v1alpha1.ReasonServerChanged
+	configUnusable := r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady || r == v1alpha1.ReasonServerChanged
+	return noResponse || keyRefused || configUnusable
 }
 
 // connectForDelete sets the server for the deletion. If the provider config is not usable, it uses
-// the key of the Bootstrap. It reports whether the config or its Bootstrap is deleted.
+// the key of the Bootstrap, the resource that manages the provider's own account on the server.
+// It reports whether the config or its Bootstrap is deleted.
 func (e *external) connectForDelete(ctx context.Context) (configDeleted bool, err error) {
-	if e.unusable == nil {
+	if e.configErr == nil {
 		return e.server.Deleting(), nil
 	}
 	fallback, err := e.oncall.ServerOf(ctx, e.cred)
 	if err != nil {
 		return false, err
 	}
-	configDeleted = connect.IsMissingServer(e.unusable) || (e.server != nil && e.server.Deleting())
+	configDeleted = connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting())
 	if fallback == nil {
-		return configDeleted, e.unusable
+		return configDeleted, e.configErr
 	}
-	e.server, e.unusable = fallback, nil
+	e.server, e.configErr = fallback, nil
 	return configDeleted, nil
 }
 
-// remove deletes the team and its service account, and verifies that they are gone.
-func (e *external) remove(ctx context.Context, mg *v1alpha1.Team) error {
+// deleteFromServer deletes the team and its service account, and verifies that they are gone.
+func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) error {
 	if serverWasReset(e.cred, e.server) {
-		return nil
+		return nil // The team is gone, and its id may belong to another team now.
 	}
 	for range 2 { // The second iteration verifies the deletion.
 		if err := e.gather(ctx, mg); err != nil {
 			return err
 		}
-		own, err := find(mg, e.cred, e.server, e.facts)
+		own, err := findOwnTeam(mg, e.cred, e.server, e.facts)
 		if connect.ReasonOf(err, "") == v1alpha1.ReasonConflict {
 			e.Event(mg, reasonLeft, "did not delete team %d, which may have another owner", e.cred.TeamID)
 		} else if err != nil {
@@ -105,9 +110,9 @@ func (e *external) remove(ctx context.Context, mg *v1alpha1.Team) error {
 func (e *external) deleteTeam(ctx context.Context, mg *v1alpha1.Team, t *terdut.Team) error {
 	err := e.server.Client.DeleteTeam(ctx, t.ID)
 	if terdut.IsConflict(err) && e.facts.account != nil {
-		used, lerr := e.hasChildren(ctx, mg)
-		if lerr != nil {
-			return lerr
+		used, listErr := e.hasChildren(ctx, mg)
+		if listErr != nil {
+			return listErr
 		}
 		if !used {
 			if err := e.deleteAccount(ctx, mg); err != nil {

@@ -21,11 +21,11 @@ import (
 type external struct {
 	*connector
 
-	// cred is the credential of the team. It may not be stored yet.
-	cred *credential.Credential
-	// unusable is the reason why the server cannot be used. Then server can be nil.
-	server   *connect.Server
-	unusable error
+	// cred is the Secret with the team's id and API key. It may not be stored yet.
+	cred   *credential.Credential
+	server *connect.Server
+	// configErr is set if the provider config cannot be used. Then server can be nil.
+	configErr error
 
 	facts facts
 	plan  plan
@@ -36,8 +36,8 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 		return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, nil
 	}
 	e.setStatus(mg)
-	if e.unusable != nil {
-		return e.Stop(mg, connect.ReasonOf(e.unusable, v1alpha1.ReasonConfigNotReady), e.unusable.Error()), nil //nolint:nilerr // The condition reports it.
+	if e.configErr != nil {
+		return e.Stop(mg, connect.ReasonOf(e.configErr, v1alpha1.ReasonConfigNotReady), e.configErr.Error()), nil //nolint:nilerr // The condition reports it.
 	}
 	if setup.OnlyObserves(mg) {
 		return e.observeOnly(ctx, mg)
@@ -69,17 +69,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 // observeOnly reports the team whose id is the external name. Without an external name, it reports
 // the team with the name in the spec.
 func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalObservation, error) {
-	id, err := identity.ExternalID(mg)
-	var t *terdut.Team
-	switch {
-	case err != nil:
-	case id == 0:
-		t, err = e.server.Client.FindTeam(ctx, nameOf(mg))
-	default:
-		if t, err = e.server.Client.Team(ctx, id); terdut.IsNotFound(err) {
-			err = nil
-		}
-	}
+	t, err := e.observedTeam(ctx, mg)
 	if err != nil {
 		return e.Problem(mg, err)
 	}
@@ -89,6 +79,21 @@ func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Team) (managed.
 	mg.Status.AtProvider.TeamID, mg.Status.AtProvider.ServerEndpoint = t.ID, e.server.Endpoint
 	e.Available(mg, v1alpha1.ReasonInSync, "")
 	return report.UpToDate, nil
+}
+
+func (e *external) observedTeam(ctx context.Context, mg *v1alpha1.Team) (*terdut.Team, error) {
+	id, err := identity.ExternalID(mg)
+	if err != nil {
+		return nil, err
+	}
+	if id == 0 {
+		return e.server.Client.FindTeam(ctx, nameOf(mg))
+	}
+	t, err := e.server.Client.Team(ctx, id)
+	if terdut.IsNotFound(err) {
+		return nil, nil
+	}
+	return t, err
 }
 
 func (e *external) Create(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalCreation, error) {

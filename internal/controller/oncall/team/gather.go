@@ -18,9 +18,9 @@ import (
 type facts struct {
 	// teams are the candidates: those with the id, the previous name or the new name of the Team.
 	teams []terdut.Team
-	// holders are the other Team objects that manage these teams, by id of the team. They are only
+	// managedBy has the other Team objects that manage these teams, by id of the team. They are only
 	// read while this object has no team.
-	holders map[int64]string
+	managedBy map[int64]string
 	// account is the service account that the provider has created for the team, or nil.
 	account *terdut.ServiceAccount
 	// keys of the account.
@@ -33,7 +33,7 @@ type facts struct {
 
 // gather reads the facts from the server.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.Team) error {
-	e.facts = facts{holders: map[int64]string{}}
+	e.facts = facts{managedBy: map[int64]string{}}
 	if err := e.gatherAccount(ctx, mg); err != nil {
 		return err
 	}
@@ -69,11 +69,11 @@ func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team) (err erro
 	c, cl, f := e.cred, e.server.Client, &e.facts
 	id, names, deleted := c.TeamID, []string(nil), meta.WasDeleted(mg)
 	switch {
-	case c.PendingTeamName != "":
+	case c.PendingTeamName != "": // A create was interrupted. The server may have lower-cased the name.
 		names = []string{c.PendingTeamName, identity.Folded(c.PendingTeamName)}
 	case id != 0:
 		names = []string{c.TeamNameOnServer}
-	case !deleted:
+	case !deleted: // A user can set the external name to take over a team.
 		if id, err = identity.ExternalID(mg); err != nil {
 			return err
 		}
@@ -87,7 +87,8 @@ func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team) (err erro
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		t, err := cl.FindTeam(ctx, name)
-		if err != nil && (c.TeamID == 0 || !terdut.IsAmbiguous(err)) {
+		resolvedByID := c.TeamID != 0 && terdut.IsAmbiguous(err)
+		if err != nil && !resolvedByID {
 			return err
 		}
 		if t != nil && !known(t.ID) {
@@ -107,15 +108,15 @@ func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team) (err erro
 		return nil
 	}
 	for _, t := range f.teams {
-		if f.holders[t.ID], err = e.holder(ctx, mg, t.ID); err != nil {
+		if f.managedBy[t.ID], err = e.otherOwner(ctx, mg, t.ID); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// holder returns the name of another Team object that manages a team, or an empty string.
-func (e *external) holder(ctx context.Context, mg *v1alpha1.Team, id int64) (string, error) {
+// otherOwner returns the name of another Team object that manages a team, or an empty string.
+func (e *external) otherOwner(ctx context.Context, mg *v1alpha1.Team, id int64) (string, error) {
 	all, err := e.store.All(ctx)
 	if err != nil {
 		return "", err

@@ -78,10 +78,10 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Team) (managed.Typ
 	e := &external{connector: c, cred: cred}
 	pc, err := c.oncall.ConfigOf(ctx, mg)
 	if err == nil {
-		denied, derr := consent.Denied(ctx, c.kube, pc, mg.GetNamespace())
+		denied, consentErr := consent.Denied(ctx, c.kube, pc, mg.GetNamespace())
 		switch {
-		case derr != nil:
-			return nil, derr
+		case consentErr != nil:
+			return nil, consentErr
 		case denied != "" && !meta.WasDeleted(mg):
 			// A Team that is not allowed any more can still delete what it has created.
 			err = connect.WithReason(errors.New(denied), v1alpha1.ReasonRefNotPermitted)
@@ -91,7 +91,7 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Team) (managed.Typ
 	}
 	switch connect.ReasonOf(err, "") {
 	case v1alpha1.ReasonServerNotFound, v1alpha1.ReasonConfigNotReady, v1alpha1.ReasonRefNotPermitted:
-		e.unusable, err = err, nil
+		e.configErr, err = err, nil // Observe reports it, and Delete may succeed without the config.
 	}
 	return e, err
 }
