@@ -130,7 +130,7 @@ func (c Config) tlsConfig() (*tls.Config, error) {
 	switch c.SSLMode {
 	case SSLDisable:
 		return nil, nil
-	case SSLVerifyFull:
+	case SSLVerifyFull: // This is the default of crypto/tls.
 	case SSLVerifyCA:
 		verifyChainOnly(t)
 	case SSLRequire:

@@ -28,7 +28,7 @@ func (i *Instance) changeDatabase(ctx context.Context, r Reservation, change fun
 			defer cancel()
 			s.broken = s.call(clean, OpLock, r.Database, "SELECT pg_advisory_unlock($1)", key) != nil
 		}()
-		f, err := s.facts(ctx, r.Names, false)
+		f, err := s.facts(ctx, r.Names, noLock)
 		if err != nil {
 			return err
 		}
@@ -94,7 +94,7 @@ func (s *session) createDatabase(ctx context.Context, r Reservation, spec Databa
 	if err := s.exec(ctx, OpCreateDatabase, r.Database, sql); err != nil {
 		return nil, err
 	}
-	f, err := s.facts(ctx, r.Names, false)
+	f, err := s.facts(ctx, r.Names, noLock)
 	if err != nil {
 		return nil, err
 	}

@@ -113,9 +113,10 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // Is reports whether the error is in a class.
 func (e *Error) Is(class error) bool {
-	return class == e.class || slices.Contains(sqlStates[class], e.Code) ||
-		class == ErrUnreachable && pgerrcode.IsConnectionException(e.Code) ||
-		class == ErrOutOfResources && (pgerrcode.IsInsufficientResources(e.Code) || errors.Is(e.class, ErrTooManyConnections))
+	unreachable := class == ErrUnreachable && pgerrcode.IsConnectionException(e.Code)
+	exhausted := class == ErrOutOfResources && (pgerrcode.IsInsufficientResources(e.Code) || errors.Is(e.class, ErrTooManyConnections))
+	direct := class == e.class || slices.Contains(sqlStates[class], e.Code)
+	return direct || unreachable || exhausted
 }
 
 // DataLostError returns the ErrDataLost of a database.

@@ -107,7 +107,7 @@ func (i *Instance) AvailableExtensions(ctx context.Context, specs []ExtensionSpe
 func (i *Instance) EnsureExtensions(ctx context.Context, r Reservation, password string, specs []ExtensionSpec) (out []ExtensionResult, err error) {
 	owner := r.Role
 	err = i.write(ctx, r, func(s *session) error {
-		f, err := s.facts(ctx, r.Names, false)
+		f, err := s.facts(ctx, r.Names, noLock)
 		if err != nil {
 			return err
 		}
@@ -120,7 +120,7 @@ func (i *Instance) EnsureExtensions(ctx context.Context, r Reservation, password
 		return nil, err
 	}
 
-	var firstLogin time.Time
+	var firstLogin time.Time // asUser can retry. All attempts share one deadline.
 	err = i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) error {
 		if firstLogin = cmp.Or(firstLogin, time.Now()); len(specs) == 0 {
 			return nil
@@ -135,10 +135,12 @@ func (i *Instance) EnsureExtensions(ctx context.Context, r Reservation, password
 		out, err = s.ensureExtensions(ctx, specs)
 		return err
 	})
-	switch {
-	case firstLogin.IsZero() && !errors.Is(err, ErrLoginAtLimit):
+	// The server checks the password before the connection limit.
+	passwordAccepted := !firstLogin.IsZero() || errors.Is(err, ErrLoginAtLimit)
+	if !passwordAccepted {
 		return nil, err
-	case err != nil && len(specs) > 0:
+	}
+	if err != nil && len(specs) > 0 {
 		out = []ExtensionResult{{Err: err}}
 	}
 	return out, nil
@@ -178,8 +180,8 @@ func (s *session) ensureExtensions(ctx context.Context, specs []ExtensionSpec) (
 func stopsExtensions(err error) bool {
 	// A duplicate object is usually a race. Here the script of the extension conflicts with an object
 	// of the tenant.
-	return errors.Is(err, ErrUnreachable) || isRetryable(err) && !hasCode(err, pgerrcode.DuplicateObject) ||
-		hasCode(err, pgerrcode.LockNotAvailable, pgerrcode.QueryCanceled)
+	race := isRetryable(err) && !hasCode(err, pgerrcode.DuplicateObject)
+	return race || errors.Is(err, ErrUnreachable) || hasCode(err, pgerrcode.LockNotAvailable, pgerrcode.QueryCanceled)
 }
 
 // ensureExtension applies the spec to the current extension, which is zero if it is not installed.

@@ -148,7 +148,7 @@ func (i *Instance) Observe(ctx context.Context, n Names) (f *Facts, err error) {
 		return nil, err
 	}
 	err = i.read(ctx, func(s *session) error {
-		f, err = s.facts(ctx, n, false)
+		f, err = s.facts(ctx, n, noLock)
 		return err
 	})
 	return f, err
@@ -181,11 +181,13 @@ const factsSQL = `SELECT now(), wanted.role,
 	ARRAY(SELECT a.privilege_type FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a
 		WHERE a.grantee = 0 AND a.privilege_type IN ('CONNECT', 'TEMPORARY') ORDER BY 1),
 	coalesce(pg_has_role(r.oid, 'USAGE') AND pg_has_role(r.oid, $3), false), current_user = wanted.role::name,
+	-- SessionsActAsOwner: r is o, or a member whose sessions switch to o and have the same settings.
 	coalesce(r.oid = o.oid OR pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3)
 		AND ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
 			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%') = ARRAY['role=' || o.rolname]
 		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid)
 			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2), false),
+	-- FewConnections, MemberOfOwner and SessionsRemain.
 	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
 		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false),
 	EXISTS (SELECT FROM pg_auth_members WHERE roleid = d.datdba AND member = r.oid),
@@ -196,12 +198,16 @@ const factsSQL = `SELECT now(), wanted.role,
 		FROM pg_stat_activity WHERE r.rolconnlimit > 0 OR d.datconnlimit > 0) used
 	ORDER BY wanted.n`
 
+// registrySQL selects RegistryRows. Its last column is Abandoned.
 const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder,
 	deletion_policy, credential_version, credential_time, superseded_time, created_at,
 	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
 		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
 			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
 	FROM ` + registryTable + ` o WHERE (kind = 'role' AND name = ANY($1)) OR (kind = 'database' AND name = $2) ORDER BY kind, name`
+
+// Values for the argument lock of facts.
+const lockRows, noLock = true, false
 
 // facts reads the registry and then the system catalogs. If lock is true, it locks the registry rows
 // until the end of the transaction, and the registry must exist.
@@ -217,8 +223,10 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 		err := row.Scan(&f.Time, &f.names.Role, &r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
 			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections,
 			&d.Template, &d.PublicPrivileges, &f.ManagerIsMember, &isManager, &r.SessionsActAsOwner, &f.FewConnections, &r.MemberOfOwner, &r.SessionsRemain)
-		ofDatabase := d.OID != 0 && d.OwnerOID == r.OID || f.names.Role == n.Second && r.SessionsActAsOwner
-		f.protectedRole = isManager || len(r.Privileges) > 0 || !ofDatabase
+		ownsDatabase := d.OID != 0 && d.OwnerOID == r.OID
+		actsAsOwner := f.names.Role == n.Second && r.SessionsActAsOwner
+		unrelated := !ownsDatabase && !actsAsOwner
+		f.protectedRole = isManager || len(r.Privileges) > 0 || unrelated
 		f.RoleRow, f.DatabaseRow = rows[KindRole][f.names.Role], rows[KindDatabase][n.Database]
 		if r.OID != 0 {
 			f.Role = &r

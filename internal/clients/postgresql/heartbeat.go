@@ -105,7 +105,7 @@ func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeat
 // like CheckCopy.
 func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error) {
 	m := &i.heartbeat
-	if err := i.wait(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
+	if err := i.acquireSemaphore(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
 		return stored, err
 	}
 	defer func() { <-m.lock }()
@@ -150,7 +150,7 @@ func (i *Instance) CheckCopy(ctx context.Context) error {
 	if i.cfg.UID == "" {
 		return nil
 	}
-	if err := i.wait(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
+	if err := i.acquireSemaphore(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
 		return err
 	}
 	defer func() { <-m.lock }()

@@ -158,9 +158,10 @@ func (i *Instance) run(ctx context.Context, p purpose, user Credential, database
 			return err
 		}
 		err = f(s)
-		stale := errors.Is(err, ErrUnreachable) && !s.idleSince.IsZero() && (s.conn.IsClosed() || hasCode(err, pgerrcode.AdminShutdown))
+		disconnected := errors.Is(err, ErrUnreachable) && (s.conn.IsClosed() || hasCode(err, pgerrcode.AdminShutdown))
+		stale := disconnected && !s.idleSince.IsZero()
 		i.release(s)
-		if err == nil || ctx.Err() != nil || attempt == maxAttempts || !stale && !isRetryable(err) {
+		if retry := stale || isRetryable(err); !retry || ctx.Err() != nil || attempt == maxAttempts {
 			return err
 		}
 		if stale {
@@ -178,7 +179,7 @@ func (i *Instance) run(ctx context.Context, p purpose, user Credential, database
 
 // acquire takes a slot, and returns an idle or a new session.
 func (i *Instance) acquire(ctx context.Context, p purpose, user Credential, database string) (*session, error) {
-	if err := i.wait(ctx, i.slots[p], database); err != nil {
+	if err := i.acquireSemaphore(ctx, i.slots[p], database); err != nil {
 		return nil, err
 	}
 	s, evicted := i.take(p, database)
@@ -195,8 +196,8 @@ func (i *Instance) acquire(ctx context.Context, p purpose, user Credential, data
 	return s, err
 }
 
-// wait acquires a semaphore.
-func (i *Instance) wait(ctx context.Context, semaphore chan<- struct{}, database string) error {
+// acquireSemaphore blocks until the semaphore is free or the context ends.
+func (i *Instance) acquireSemaphore(ctx context.Context, semaphore chan<- struct{}, database string) error {
 	select {
 	case semaphore <- struct{}{}:
 		return nil
@@ -235,20 +236,22 @@ func (i *Instance) popIdle(age time.Duration) (s *session) {
 // release closes a session. A healthy management session returns to the pool instead, and one that
 // has timed out is closed. This needs no timer, because the heartbeat uses the pool each minute.
 func (i *Instance) release(s *session) {
+	healthy := !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed()
+	toClose := s
 	i.mu.Lock()
-	if s.purpose == management && !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed() && !i.closed {
+	if s.purpose == management && healthy && !i.closed {
 		s.idleSince = time.Now()
 		i.idle = append(i.idle, s)
-		s = i.popIdle(idleTimeout)
+		toClose = i.popIdle(idleTimeout)
 	}
 	i.mu.Unlock()
 	switch {
-	case s == nil:
+	case toClose == nil:
 		<-i.slots[management]
-	case s.conn.IsClosed():
-		go i.discard(s) // The connection was interrupted, and the context of the caller has ended.
+	case toClose.conn.IsClosed():
+		go i.discard(toClose) // The connection was interrupted, and the context of the caller has ended.
 	default:
-		i.discard(s)
+		i.discard(toClose)
 	}
 }
 

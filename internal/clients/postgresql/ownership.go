@@ -27,6 +27,8 @@ type Owner struct {
 // Key returns namespace/name.
 func (o Owner) Key() string { return o.Namespace + "/" + o.Name }
 
+func (o Owner) isComposite() bool { return o.Holder != o.UID }
+
 // A Reservation has an owner and the names of its database and roles. Each operation that writes
 // takes one and compares it with the registry. Reserve registers it.
 type Reservation struct {
@@ -193,7 +195,8 @@ func (f *Facts) input(k Kind, r Reservation) ownershipInput {
 	in.Name, in.Row, in.System = f.names.Database, f.DatabaseRow, f.systemDatabase
 	if d, role := f.Database, f.RoleRow; d != nil {
 		in.OID, in.Protected = d.OID, d.Template || in.System
-		in.Proven = in.Row != nil && role != nil && role.Owner == in.Row.Owner && role.OID == d.OwnerOID && role.ServerIdentity == in.ServerIdentity
+		sameOwner := in.Row != nil && role != nil && role.Owner == in.Row.Owner
+		in.Proven = sameOwner && role.OID == d.OwnerOID && role.ServerIdentity == in.ServerIdentity
 	}
 	return in
 }
@@ -267,7 +270,7 @@ func (in ownershipInput) decide() Decision {
 	default:
 		d.Ownership = OwnedByOther
 	}
-	if d.Adopt {
+	if d.Adopt { // Only objects that the owner does not have yet reach this point.
 		d.Ownership = Adoptable
 	}
 	return d
@@ -289,12 +292,15 @@ func (in ownershipInput) unregistered() bool {
 // objects of that owner since. The server must be the registered one. On another server, the objects
 // may still be restored.
 func (in ownershipInput) abandoned() bool {
-	return in.Row != nil && in.Row.Abandoned && !in.ours() && in.OID == 0 && in.ServerIdentity != "" && in.Row.ServerIdentity == in.ServerIdentity
+	if in.Row == nil || !in.Row.Abandoned || in.ours() {
+		return false
+	}
+	return in.OID == 0 && in.ServerIdentity != "" && in.Row.ServerIdentity == in.ServerIdentity
 }
 
 // adoptionAllowed reports whether an administrator allows the adoption of the object, and a new object
 // instead of a lost one.
-func (in ownershipInput) adoptionAllowed(c Presence) (adopt, recreate bool) {
+func (in ownershipInput) adoptionAllowed(presence Presence) (adopt, recreate bool) {
 	from := Unregistered
 	if in.Row != nil && (!in.ours() || !in.unregistered()) {
 		from = in.Row.Owner.UID
@@ -304,10 +310,9 @@ func (in ownershipInput) adoptionAllowed(c Presence) (adopt, recreate bool) {
 			adopt, recreate = true, recreate || a.Recreate
 		}
 	}
-	if in.fromOtherControlPlane() && c != Replaced || in.retainedByPredecessor() && c == Present {
-		adopt = true
-	}
-	return adopt, recreate
+	takenOver := in.fromOtherControlPlane() && presence != Replaced
+	inherited := in.retainedByPredecessor() && presence == Present
+	return adopt || takenOver || inherited, recreate
 }
 
 func (in ownershipInput) presence() Presence {
@@ -340,6 +345,7 @@ func (in ownershipInput) retainedByPredecessor() bool {
 	if since.IsZero() || in.Row == nil || in.Row.State != StateRetained || in.Row.CreatedAt.Before(since) {
 		return false
 	}
-	o, p := in.Owner, in.Row.Owner
-	return o.ControlPlane == p.ControlPlane && o.Namespace == p.Namespace && o.Name == p.Name && (o.Holder == o.UID) == (p.Holder == p.UID)
+	previous := in.Row.Owner
+	sameName := in.Owner.Namespace == previous.Namespace && in.Owner.Name == previous.Name
+	return sameName && in.Owner.ControlPlane == previous.ControlPlane && in.Owner.isComposite() == previous.isComposite()
 }

@@ -7,6 +7,11 @@ import (
 	"time"
 )
 
+// This file writes the registry: a table on the server that records which Kubernetes object owns each
+// role and database. The provider reserves a name there before it creates the role or database.
+// The server identity is PostgreSQL's system identifier. With the OID, it reveals a replaced object.
+// The holder is the UID of the managed resource, and the owner can be its composite.
+
 const (
 	registrySchema = "terdut_registry"
 	registryTable  = registrySchema + ".object"
@@ -65,7 +70,7 @@ type RegistryRow struct {
 	CredentialVersion string
 	// CredentialTime is when CredentialVersion was last set to a new version.
 	CredentialTime time.Time
-	// SupersededTime is when the overlap of the role's credential began, or zero.
+	// SupersededTime is when a rotation replaced the role's credential, or zero.
 	SupersededTime time.Time
 	CreatedAt      time.Time
 	// Abandoned is true if the owner retained all its objects, and none of them exists any more.
@@ -76,7 +81,7 @@ type RegistryRow struct {
 // callers wait for the first one, to avoid unnecessary connections.
 func (i *Instance) ensureRegistry(ctx context.Context) error {
 	name := i.cfg.RegistryDatabase
-	if err := i.wait(ctx, i.registryLock, name); err != nil {
+	if err := i.acquireSemaphore(ctx, i.registryLock, name); err != nil {
 		return err
 	}
 	defer func() { <-i.registryLock }()
@@ -106,10 +111,10 @@ func (s *session) ensureSchema(ctx context.Context) error {
 	if err := s.lock(ctx, name, lockKey("schema", registrySchema)); err != nil {
 		return err
 	}
-	var exists, public bool
+	var exists, openToPublic bool
 	err := s.scan(ctx, name, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1),
 		pg_get_userbyid(datdba) = current_user AND has_database_privilege('public', oid, 'CONNECT, CREATE, TEMPORARY')
-		FROM pg_database WHERE datname = current_database()`, []any{registrySchema}, &exists, &public)
+		FROM pg_database WHERE datname = current_database()`, []any{registrySchema}, &exists, &openToPublic)
 	version := schemaVersion
 	if err == nil && exists {
 		err = s.scan(ctx, name, "SELECT version::text FROM "+registrySchema+".version", nil, &version)
@@ -121,11 +126,12 @@ func (s *session) ensureSchema(ctx context.Context) error {
 		return errorf(ErrUnsupported, "the registry in database %q has the schema of a newer release: upgrade the provider", name)
 	}
 	return s.apply(ctx, name,
-		step{public && name != s.i.cfg.Database, OpCreateSchema, "REVOKE ALL ON DATABASE " + ident(name) + " FROM PUBLIC"},
+		step{openToPublic && name != s.i.cfg.Database, OpCreateSchema, "REVOKE ALL ON DATABASE " + ident(name) + " FROM PUBLIC"},
 		step{!exists, OpCreateSchema, schemaSQL})
 }
 
-// permit returns an error if a name is invalid, or if this cluster is a restored copy.
+// permit returns an error if a name is invalid, or if this Kubernetes cluster was restored from a
+// backup while the original kept using the server. See Heartbeat.
 func (i *Instance) permit(ctx context.Context, r Reservation) error {
 	if err := r.validate(); err != nil {
 		return err
@@ -149,7 +155,7 @@ func (i *Instance) transact(ctx context.Context, r Reservation, change func(*ses
 			if err := s.lock(ctx, r.Database, locks...); err != nil {
 				return err
 			}
-			f, err := s.facts(ctx, r.Names, true)
+			f, err := s.facts(ctx, r.Names, lockRows)
 			if err != nil {
 				return err
 			}
@@ -192,7 +198,7 @@ func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err 
 			return err
 		}
 	}
-	// Both inputs are from before the first change, because that of the database uses both rows.
+	// The ownership of the database depends on the row of the role. Read both before that row changes.
 	role, database := f.input(KindRole, r), f.input(KindDatabase, r)
 	if f.RoleRow, err = s.reserve(ctx, role); err != nil {
 		return err
@@ -290,18 +296,21 @@ func (s *session) deleteRow(ctx context.Context, r *RegistryRow) error {
 // dropOwned calls drop if the role or database exists and belongs to the owner, and then deletes
 // its registry row.
 func (s *session) dropOwned(ctx context.Context, f *Facts, k Kind, r Reservation, drop func() error) error {
-	r.AdoptionRules = AdoptionRules{}
+	r.AdoptionRules = AdoptionRules{} // A deletion never adopts.
 	in := f.input(k, r)
-	switch d := in.decide(); {
+	d := in.decide()
+	switch {
 	case in.Row == nil && in.OID == 0:
 		return nil
 	case in.Row != nil && d.Ownership == NotRegistered:
 		// Another client created the object after the reservation. Only the row belongs to the owner.
+		return s.deleteRow(ctx, in.Row)
 	case d.Ownership != Ours:
 		return &ConflictError{Kind: k, Name: in.Name, Decision: d}
 	case d.Presence == Replaced:
 		return IdentityChangedError(k, in.Name)
-	case d.Presence == Present:
+	}
+	if d.Presence == Present {
 		if err := drop(); err != nil {
 			return err
 		}

@@ -24,6 +24,7 @@ func (s *session) retain(ctx context.Context, f *Facts, o Owner, rows ...*Regist
 	for _, row := range rows {
 		switch {
 		case !row.ownedBy(o):
+			continue
 		case row.OID == 0 && (row.Kind == KindRole || f.Database == nil):
 			// The object was never created, so its name becomes free. Only a database can exist
 			// before its OID is registered.
@@ -60,6 +61,7 @@ type Existing func(context.Context) (map[string]bool, error)
 const leftBehind = `WITH left_behind AS (SELECT * FROM ` + registryTable + ` WHERE control_plane = $1 AND (state = 'retained' OR holder = ANY($2)))`
 
 // retainedSQL selects each database with its owner role and second login, and then the other roles.
+// The lateral join collects the roles of a database in r.names, with the owner role first.
 const retainedSQL = leftBehind + ` SELECT * FROM (
 	SELECT o.name AS database, coalesce(r.names[1], pg_get_userbyid(d.datdba)) AS role, coalesce(r.names[2], ''),
 		o.owner_uid, o.owner_namespace, o.owner_name, o.holder, o.state, o.updated_at,

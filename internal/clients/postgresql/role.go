@@ -109,7 +109,7 @@ var identifiers = regexp.MustCompile(`^([a-z_][a-z0-9_]*|("[^"]+")+)(, ([a-z_][a
 // actAs makes a login a member of the owner role. Its sessions act as the owner role, so all
 // new objects belong to that role, and have the same settings.
 func (s *session) actAs(ctx context.Context, r Reservation, owner string) error {
-	f, err := s.facts(ctx, Names{Database: r.Database, Role: owner, Second: r.Role}, false)
+	f, err := s.facts(ctx, Names{Database: r.Database, Role: owner, Second: r.Role}, noLock)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 // A DatabaseUsage has the connections to a database.
 type DatabaseUsage struct {
 	Database string
-	// Holder is the UID of the managed resource in the registry row, see Owner.
+	// Holder is the UID of the managed resource that manages the database.
 	Holder string
 	// Connections are those that ConnectionLimit applies to.
 	Connections int
@@ -18,19 +18,22 @@ type DatabaseUsage struct {
 	ConnectionLimit int
 }
 
-// usageSQL reads the sessions once, and not once for each database.
+// usageSQL selects a DatabaseUsage for each database of a control plane ($1). It reads the sessions
+// once, and not once for each database.
 const usageSQL = `WITH sessions AS MATERIALIZED (
 		SELECT datid, usesysid, count(*) AS n FROM pg_stat_activity WHERE datid IS NOT NULL AND usesysid IS NOT NULL GROUP BY datid, usesysid)
-	SELECT o.name, o.holder, u.used, u.highest
-	FROM ` + registryTable + ` o JOIN pg_database d ON d.datname = o.name CROSS JOIN LATERAL (
-		SELECT used, highest FROM (
-			SELECT coalesce(sum(n), 0)::int AS used, d.datconnlimit AS highest FROM sessions WHERE datid = d.oid
-			UNION ALL
-			SELECT (SELECT coalesce(sum(n), 0)::int FROM sessions WHERE usesysid = r.oid), r.rolconnlimit
-			FROM (SELECT d.datdba AS oid UNION SELECT member FROM pg_auth_members WHERE roleid = d.datdba) m JOIN pg_roles r ON r.oid = m.oid
-			WHERE r.rolcanlogin AND r.rolconnlimit > 0 AND r.rolname <> current_user) limits
-		ORDER BY highest > 0 DESC, used::float / greatest(highest, 1) DESC, highest LIMIT 1) u
-	WHERE o.kind = 'database' AND o.control_plane = $1 AND o.state = 'created' ORDER BY o.name`
+	SELECT registry.name, registry.holder, closest.used, closest.allowed
+	FROM ` + registryTable + ` registry JOIN pg_database d ON d.datname = registry.name CROSS JOIN LATERAL (` + closestLimitSQL + `) closest
+	WHERE registry.kind = 'database' AND registry.control_plane = $1 AND registry.state = 'created' ORDER BY registry.name`
+
+// closestLimitSQL selects the limit of database d with the highest share in use. "No limit" sorts last.
+const closestLimitSQL = `WITH
+	owner_and_members AS (SELECT d.datdba AS oid UNION SELECT member FROM pg_auth_members WHERE roleid = d.datdba),
+	database_limit AS (SELECT coalesce(sum(n), 0)::int AS used, d.datconnlimit AS allowed FROM sessions WHERE datid = d.oid),
+	role_limits AS (SELECT (SELECT coalesce(sum(n), 0)::int FROM sessions WHERE usesysid = r.oid) AS used, r.rolconnlimit AS allowed
+		FROM owner_and_members JOIN pg_roles r USING (oid) WHERE r.rolcanlogin AND r.rolconnlimit > 0 AND r.rolname <> current_user)
+	SELECT used, allowed FROM (TABLE database_limit UNION ALL TABLE role_limits) limits
+	ORDER BY allowed > 0 DESC, used::float / greatest(allowed, 1) DESC, allowed LIMIT 1`
 
 // Usage returns the connections to all databases of a control plane, sorted by name. It uses one
 // statement, and does not connect to these databases.

@@ -31,11 +31,13 @@ func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *rol
 		return p
 	case onlyObserves(mg):
 		return &role.Plan{Exists: true, UpToDate: true, Conditions: []xpv2.Condition{role.Passed(v1alpha1.TypeDatabaseReady), xpv2.Available()}}
+	}
+	switch { // The preflight checks have passed.
 	case created(f.Server):
 		p = role.Decide(mg, &f.Facts, drift(mg, f))
 		addVerification(p, mg, f.Verification)
 		p.AddReady(required(mg)...)
-	case f.Credential.Issued():
+	case f.Credential.Issued(): // Exists stays false, so that Create runs.
 		p.UpToDate, p.Conditions = true, pending(mg)
 	default: // Nothing can be created without a password.
 		message := f.Credential.Missing.Error()
@@ -116,7 +118,8 @@ func blocker(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) err
 func checkLost(mg *v1alpha1.PGDatabase, f *facts) error {
 	r, existed := f.Reservation, mg.Status.AtProvider.DatabaseOID > 0 || !meta.GetExternalCreateSucceeded(mg).IsZero()
 	recreate := postgresql.Adoption{Database: r.Database, From: postgresql.Unregistered, To: r.Owner.Key(), Recreate: true}
-	if existed && f.Server.Database == nil && f.Server.DatabaseRow == nil && !slices.Contains(r.AdoptionRules.Adoptions, recreate) {
+	gone := f.Server.Database == nil && f.Server.DatabaseRow == nil
+	if existed && gone && !slices.Contains(r.AdoptionRules.Adoptions, recreate) {
 		return postgresql.DataLostError(r.Database)
 	}
 	return nil
@@ -137,7 +140,8 @@ func checkNames(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) 
 			k, name, dbname.Prefix(r.Owner.Namespace), role.AdoptionEntry(r, postgresql.Unregistered, cfg))
 	}
 	err := cmp.Or(check(postgresql.KindDatabase, r.Database), check(postgresql.KindRole, r.Role))
-	if s := f.Server.Second; err == nil && s != nil && s.WouldCreate(postgresql.KindRole, r) && r.Second != dbname.SecondLogin(r.Role) {
+	createsSecond := f.Server.Second != nil && f.Server.Second.WouldCreate(postgresql.KindRole, r)
+	if err == nil && createsSecond && r.Second != dbname.SecondLogin(r.Role) {
 		return role.Errorf(v1alpha1.ReasonNameNotPermitted, "the second login %q must have the name %q", r.Second, dbname.SecondLogin(r.Role))
 	}
 	return err
@@ -158,13 +162,15 @@ func unavailable(s postgresql.ExtensionSpec, available map[string]postgresql.Ava
 
 // created reports whether the role and the database exist and are registered.
 func created(f *postgresql.Facts) bool {
-	return f.Role != nil && f.Database != nil && f.RoleRow != nil && f.DatabaseRow != nil && f.DatabaseRow.OID != 0
+	registered := f.RoleRow != nil && f.DatabaseRow != nil && f.DatabaseRow.OID != 0
+	return registered && f.Role != nil && f.Database != nil
 }
 
 // drift names what differs from the spec.
 func drift(mg *v1alpha1.PGDatabase, f *facts) (d []string) {
 	r, second := f.Reservation, f.Server.Second
-	if !f.Registered(f.Server.DatabaseRow) || f.Server.RoleRow.Owner != r.Owner || second != nil && second.RoleRow != nil && second.RoleRow.Owner != r.Owner {
+	secondHasOtherOwner := second != nil && second.RoleRow != nil && second.RoleRow.Owner != r.Owner
+	if !f.Registered(f.Server.DatabaseRow) || f.Server.RoleRow.Owner != r.Owner || secondHasOtherOwner {
 		d = append(d, "registry")
 	}
 	d = append(d, f.Server.RoleDrift(f.RoleSpec(mg, r.Role))...)
@@ -178,7 +184,8 @@ func drift(mg *v1alpha1.PGDatabase, f *facts) (d []string) {
 		d = append(d, "previous login")
 	}
 	_, login := f.Role(f.Credential.Login)
-	if f.Credential.Issued() && (login.Role == nil || login.RoleRow == nil || login.RoleRow.CredentialVersion != f.Credential.Version.ID) {
+	recorded := login.Role != nil && login.RoleRow != nil && login.RoleRow.CredentialVersion == f.Credential.Version.ID
+	if f.Credential.Issued() && !recorded {
 		d = append(d, "credential")
 	}
 	return d

@@ -17,7 +17,8 @@ import (
 // observeDeleted reports whether Delete has to drop a database.
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
 	held := func() (*postgresql.Reservation, error) {
-		if err := cmp.Or(e.resolveName(ctx, mg)); err != nil {
+		nameChanged, err := e.resolveName(ctx, mg)
+		if err := cmp.Or(nameChanged, err); err != nil {
 			return nil, err
 		}
 		return e.Held(ctx, mg)

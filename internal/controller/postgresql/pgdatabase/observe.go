@@ -93,7 +93,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase) (f *fact
 	if f.secretConflict, err = e.SecretConflict(ctx, mg); err != nil {
 		return f, err
 	}
-	proven := map[string]string{}
+	proven := map[string]string{} // Role names, by the password version with which they have logged in.
 	for _, r := range []*postgresql.Facts{f.Server.Second, f.Server} {
 		if r != nil && r.RoleRow != nil {
 			proven[r.RoleRow.CredentialVersion] = r.RoleRow.Name
@@ -146,7 +146,8 @@ func (e *external) consumer(ctx context.Context, mg *v1alpha1.PGDatabase) v1alph
 
 // resolveName sets the name of the database, and the external name if it is missing. The database
 // that is registered for an object cannot change, so a changed external name blocks the object. An
-// object that only observes can change to another database.
+// object that only observes can change to another database. The blocker is a result for the status,
+// and err is a failed request.
 func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (blocker, err error) {
 	e.Names = role.NamesOf(mg)
 	if mg.Spec.ForProvider.Database == nil && !onlyObserves(mg) {
@@ -259,7 +260,7 @@ func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *role.Plan) m
 	if f.Credential != nil && f.Credential.Issued() {
 		o.PreviousLogin = f.PreviousLogin(mg)
 	}
-	if !p.Blocked && previousToEnd(mg, f) != nil { // The overlap can have begun with this report.
+	if !p.Blocked && previousToEnd(mg, f) != nil { // This report can start the grace period of the previous password.
 		observation.ResourceUpToDate, observation.Diff = false, cmp.Or(observation.Diff, "previous login")
 	}
 	if p.Blocked {

@@ -12,6 +12,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 )
 
+// This file ends the access of a previous owner, and of the previous login: the role that applications
+// used before a rotation. Its password keeps working for a grace period, called the overlap.
+
 // reasonLoginsRevoked is the reason of the event for the logins that an adoption has ended.
 const reasonLoginsRevoked event.Reason = "LoginsRevoked"
 

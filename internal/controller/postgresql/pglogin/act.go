@@ -82,25 +82,27 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 		return managed.ExternalDelete{}, err
 	}
 	db := e.database
-	waits := db != nil && droppedWith(mg, db)
-	if err = e.instance.Revoke(ctx, *r); err == nil && db != nil && !waits {
+	waitsForDatabase := db != nil && droppedWith(mg, db)
+	err = e.instance.Revoke(ctx, *r)
+	if err == nil && db != nil && !waitsForDatabase {
 		var owner postgresql.Credential
 		if owner, err = e.ownerCredential(ctx); err == nil {
 			err = e.instance.RevokePrivileges(ctx, *r, owner)
 		}
 	}
-	noOwner := errors.Is(err, postgresql.ErrLoginRejected) || group.ReasonOf(err) == v1alpha1.ReasonCredentialNotReady
-	switch {
+	ownerLoginFailed := errors.Is(err, postgresql.ErrLoginRejected) || group.ReasonOf(err) == v1alpha1.ReasonCredentialNotReady
+	ownerWasReady := db != nil && role.IsTrue(db, xpv2.TypeSynced) && role.IsTrue(db, v1alpha1.TypeRoleReady)
+	switch { // Cases that only set a condition keep the role, so the runtime calls Delete again.
 	case errors.Is(err, postgresql.ErrRestoredCopy):
 		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
-	case err != nil && !noOwner && !errors.Is(err, postgresql.ErrNotFound):
+	case err != nil && !ownerLoginFailed && !errors.Is(err, postgresql.ErrNotFound):
 		return managed.ExternalDelete{}, fail(mg, err)
-	case noOwner && db != nil && role.IsTrue(db, xpv2.TypeSynced) && role.IsTrue(db, v1alpha1.TypeRoleReady):
+	case ownerLoginFailed && ownerWasReady:
 		// The owner role could log in so far: a rotation is not complete, or OpenBao does not answer.
 		// Otherwise, the deletion does not wait, and the role stays without LOGIN.
 		message := fmt.Sprintf("waiting for the new password of the owner of PGDatabase %q", db.GetName())
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message))
-	case waits:
+	case waitsForDatabase:
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonInUse, fmt.Sprintf("waiting for the deletion of PGDatabase %q", db.GetName())))
 	default:
 		return managed.ExternalDelete{}, fail(mg, e.Drop(ctx, mg, *r))
@@ -111,8 +113,9 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 // droppedWith reports whether the database of a login that is being deleted is dropped, too. A composite
 // that is deleted can delete its PGDatabase after the login and the credential of the owner.
 func droppedWith(mg *v1alpha1.PGLogin, db *v1alpha1.PGDatabase) bool {
-	of, with := metav1.GetControllerOf(mg), metav1.GetControllerOf(db)
-	together := of != nil && with != nil && of.UID == with.UID && mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] == ""
+	loginOwner, dbOwner := metav1.GetControllerOf(mg), metav1.GetControllerOf(db)
+	sameComposite := loginOwner != nil && dbOwner != nil && loginOwner.UID == dbOwner.UID
+	together := sameComposite && mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] == ""
 	return db.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete && (meta.WasDeleted(db) || together)
 }
 

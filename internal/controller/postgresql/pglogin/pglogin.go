@@ -62,7 +62,7 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGLogin) (managed.
 	names := postgresql.Names{Database: p.Role, Role: p.Role}
 	e := &external{Client: &role.Client{Connector: c.Connector, Config: cfg, Server: instance, Names: names}, instance: instance}
 	switch err := c.Kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.DatabaseRef.Name}, db); {
-	case kerrors.IsNotFound(err):
+	case kerrors.IsNotFound(err): // Observe reports this. A deletion continues without the PGDatabase.
 	case err != nil:
 		return nil, fmt.Errorf("cannot get PGDatabase %q: %w", p.DatabaseRef.Name, err)
 	case ptr.Equal(db.GetProviderConfigReference(), mg.GetProviderConfigReference()):

@@ -41,30 +41,33 @@ func (c *Connector) deliveredFor(ctx context.Context, secret client.Object) (typ
 	return "", nil
 }
 
-// missingSecretConflict returns a conflict if a missing Secret belongs to another composite. A user may
-// have deleted only the Secret, and its applications must not get the login of another database.
-func (c *Connector) missingSecretConflict(ctx context.Context, mg setup.Object, secret string, composite types.UID) (conflict, err error) {
+// missingSecretConflict describes the conflict if a missing Secret belongs to another composite.
+// A user may have deleted only the Secret, and its applications must not get the login of another database.
+func (c *Connector) missingSecretConflict(ctx context.Context, mg setup.Object, secret string, composite types.UID) (message string, err error) {
 	databases, logins, namespace := &v1alpha1.PGDatabaseList{}, &v1alpha1.PGLoginList{}, client.InNamespace(mg.GetNamespace())
 	if err := errors.Join(
 		c.Kube.List(ctx, databases, namespace, client.MatchingFields{index.PGDatabaseBySecret: secret}),
 		c.Kube.List(ctx, logins, namespace, client.MatchingFields{index.PGLoginBySecret: secret}),
 	); err != nil {
-		return nil, fmt.Errorf("cannot list the users of Secret %q: %w", secret, err)
+		return "", fmt.Errorf("cannot list the users of Secret %q: %w", secret, err)
 	}
 	for _, o := range slices.Concat(databases.GetItems(), logins.GetItems()) {
 		controller, check := metav1.GetControllerOf(o), specOf(o).loginCheck
-		if check != nil && check.SecretRef.Name == secret && controller != nil && controller.UID != composite && !meta.WasDeleted(o) && precedes(o, mg) {
-			return Errorf(v1alpha1.ReasonConflict, "Secret %q will be delivered for %q, which used the name first: choose another name", secret, owner.KnownAs(o)), nil
+		sameSecret := check != nil && check.SecretRef.Name == secret
+		otherComposite := controller != nil && controller.UID != composite && !meta.WasDeleted(o)
+		if sameSecret && otherComposite && precedes(o, mg) {
+			return fmt.Sprintf("Secret %q will be delivered for %q, which used the name first: choose another name", secret, owner.KnownAs(o)), nil
 		}
 	}
-	return nil, nil
+	return "", nil
 }
 
 // precedes reports whether object a owns a Secret that both objects name. The object that has
 // logged in with the Secret owns it. Otherwise the older object does.
 func precedes(a, b client.Object) bool {
-	if used := *specOf(a).verifiedTime != nil; used != (*specOf(b).verifiedTime != nil) {
-		return used
+	aLoggedIn, bLoggedIn := specOf(a).verifiedTime != nil, specOf(b).verifiedTime != nil
+	if aLoggedIn != bLoggedIn {
+		return aLoggedIn
 	}
 	return cmp.Or(a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), cmp.Compare(a.GetUID(), b.GetUID())) < 0
 }
@@ -75,7 +78,7 @@ func (c *Client) Explain(ctx context.Context, mg setup.Object, r postgresql.Rese
 	if !ok {
 		return err
 	}
-	d, from := conflict.Decision, conflict.Decision.RegisteredOwner.UID
+	d := conflict.Decision
 	switch d.Ownership {
 	case postgresql.System:
 		return fmt.Errorf("%w: choose another name", err)
@@ -86,7 +89,7 @@ func (c *Client) Explain(ctx context.Context, mg setup.Object, r postgresql.Rese
 		if d.Protected {
 			return fmt.Errorf("%w and cannot be adopted: choose another name", err)
 		}
-		from = postgresql.Unregistered
+		return c.suggestAdoption(err, r, postgresql.Unregistered)
 	case postgresql.OwnedByOther:
 		databases := &v1alpha1.PGDatabaseList{}
 		_ = c.Kube.List(ctx, databases, client.InNamespace(mg.GetNamespace())) // The message is only less precise without them.
@@ -99,6 +102,12 @@ func (c *Client) Explain(ctx context.Context, mg setup.Object, r postgresql.Rese
 			return fmt.Errorf("%w: choose another name", err)
 		}
 	}
+	// The registered owner has retained the name, or has the same namespace and name as this owner.
+	return c.suggestAdoption(err, r, d.RegisteredOwner.UID)
+}
+
+// suggestAdoption adds to an error how an administrator can transfer the database from its owner.
+func (c *Client) suggestAdoption(err error, r postgresql.Reservation, from string) error {
 	verb := "add"
 	if slices.ContainsFunc(r.AdoptionRules.Adoptions, func(a postgresql.Adoption) bool { return a.Database == r.Database }) {
 		verb = "the entry for this database does not match, replace it with"

@@ -23,6 +23,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// This file reads passwords from a Secret or a BaoSecret. With a second login, rotations alternate
+// between two roles. The previous password keeps working for a grace period, called the overlap.
+
 // defaultOverlap is the default of secondLogin.overlap.
 const defaultOverlap = 24 * time.Hour
 
@@ -95,7 +98,9 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[
 		return cred, err
 	}
 	login, known := proven[cred.Version.ID]
-	if cred.Login = cmp.Or(login, s.Name); known || s.SecondLogin == nil && !inSecret {
+	cred.Login = cmp.Or(login, s.Name)
+	mustRead := s.SecondLogin != nil || inSecret // To find the user name, or a missing or blank key.
+	if known || !mustRead {
 		return cred, nil
 	}
 
@@ -205,7 +210,10 @@ func Overlap(mg setup.Object) time.Duration {
 // application may have no open connection, and still know only the previous credential.
 func (f *Facts) PreviousLogin(mg *v1alpha1.PGDatabase) *v1alpha1.PreviousLogin {
 	status, name := mg.Status.AtProvider, f.Reservation.Second
-	if name == "" || f.Credential == nil || !f.Credential.Issued() && status.PreviousLogin == nil {
+	if name == "" || f.Credential == nil {
+		return nil
+	}
+	if !f.Credential.Issued() && status.PreviousLogin == nil {
 		return nil
 	}
 	if name == cmp.Or(f.Credential.Login, status.Login) {
@@ -215,24 +223,31 @@ func (f *Facts) PreviousLogin(mg *v1alpha1.PGDatabase) *v1alpha1.PreviousLogin {
 	if !server.Role.HasAccess() {
 		return nil
 	}
+	previous := &v1alpha1.PreviousLogin{Name: name}
+	if end := f.overlapEnd(mg, server); end != nil {
+		previous.ValidUntil = ptr.To(metav1.NewTime(*end).Rfc3339Copy())
+	}
+	return previous
+}
+
+// overlapEnd returns when the password of the previous login expires, or nil if that is not known yet.
+func (f *Facts) overlapEnd(mg *v1alpha1.PGDatabase, server *postgresql.Facts) *time.Time {
 	after := func(start time.Time) *time.Time {
 		if start.After(f.Server.Time) { // The clock of the server was wrong.
 			start = f.Server.Time
 		}
 		return ptr.To(start.Add(Overlap(mg)))
 	}
-	end := server.Role.ValidUntil
+	status, end := mg.Status.AtProvider, server.Role.ValidUntil
 	switch delivered := status.LoginVerifiedTime; {
-	case end != nil && !end.After(f.Server.Time): // An expired password never works again.
+	case end != nil && !end.After(f.Server.Time):
+		return end // An expired password never works again.
 	case end != nil && server.RoleRow != nil && !server.RoleRow.SupersededTime.IsZero():
-		end = after(server.RoleRow.SupersededTime)
+		return after(server.RoleRow.SupersededTime)
 	case delivered == nil || status.CredentialVersion.ID != f.Credential.Version.ID || !IsTrue(mg, v1alpha1.TypeLoginVerified):
-		// The current credential is not known to be delivered.
+		return end // The current credential is not known to be delivered.
 	case end == nil || after(delivered.Time).Before(*end): // An adopted role keeps an earlier deadline.
-		end = after(delivered.Time)
+		return after(delivered.Time)
 	}
-	if end == nil {
-		return &v1alpha1.PreviousLogin{Name: name}
-	}
-	return &v1alpha1.PreviousLogin{Name: name, ValidUntil: ptr.To(metav1.NewTime(*end).Rfc3339Copy())}
+	return end
 }

@@ -29,13 +29,13 @@ func Retains(mg setup.Object) bool {
 func (c *Client) MustDrop(ctx context.Context, mg setup.Object,
 	held func() (*postgresql.Reservation, error), retain func(context.Context, postgresql.Reservation) error,
 ) (bool, error) {
-	var r *postgresql.Reservation
 	// If the composite still needs this object, Crossplane creates it again, and it finds its roles.
 	alive, err := c.Owners.Alive(ctx, mg)
+	var r *postgresql.Reservation
 	if err == nil && !alive {
 		r, err = held()
 	}
-	if !Retains(mg) && (r != nil || err != nil) {
+	if !Retains(mg) {
 		return r != nil, err
 	}
 	if r != nil {

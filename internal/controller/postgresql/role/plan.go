@@ -66,12 +66,14 @@ func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
 	case v.PasswordRejected:
 		p.Diff = []string{"password"}
 		return p
+	}
+	switch {
 	case len(v.Drift) > 0:
 		p.Diff = v.Drift
 	case f.Credential.Issued():
-		p.add(Passed(v1alpha1.TypeRoleReady), false)
+		p.Conditions = append(p.Conditions, Passed(v1alpha1.TypeRoleReady))
 	default:
-		p.add(Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, f.Credential.Missing.Error()), true)
+		p.Warnings = append(p.Warnings, Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, f.Credential.Missing.Error()))
 	}
 	p.UpToDate = len(p.Diff) == 0
 	if c := v.LoginCheck; c.Type != "" {
@@ -89,12 +91,12 @@ func (p *Plan) AddReady(steps ...xpv2.ConditionType) {
 	for _, step := range steps {
 		for _, c := range slices.Concat(p.Conditions, p.Warnings) {
 			if c.Type == step && c.Status != corev1.ConditionTrue {
-				p.add(setup.NotReady(c.Reason, c.Message), false)
+				p.Conditions = append(p.Conditions, setup.NotReady(c.Reason, c.Message))
 				return
 			}
 		}
 	}
-	p.add(xpv2.Available(), false)
+	p.Conditions = append(p.Conditions, xpv2.Available())
 }
 
 // Complete returns the final plan. It calls decide again after each step that adds to the facts: the
@@ -127,10 +129,11 @@ func (c *Client) Report(mg setup.Object, f *Facts, p *Plan) managed.ExternalObse
 		}
 		if v.LoginCheck.Reason == v1alpha1.ReasonPassed {
 			*s.verifiedSecret = v.SecretVersion
-			// The clock of the server can have been wrong. A time in the future would extend the overlap.
+			// The previous password expires relative to this time, so it must not be in the future.
 			now := metav1.NewTime(f.Server.Time).Rfc3339Copy()
-			if changed || *s.verifiedTime == nil || now.Before(*s.verifiedTime) || !IsTrue(mg, v1alpha1.TypeLoginVerified) {
-				*s.verifiedTime = &now
+			invalidTime := s.verifiedTime == nil || now.Before(s.verifiedTime)
+			if changed || invalidTime || !IsTrue(mg, v1alpha1.TypeLoginVerified) {
+				setVerifiedTime(mg, now)
 			}
 		}
 	}

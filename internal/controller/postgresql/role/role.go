@@ -43,20 +43,29 @@ type spec struct {
 
 	// These point into the status.
 	credentialVersion *v1alpha1.CredentialVersion
-	verifiedTime      **metav1.Time
+	verifiedTime      *metav1.Time // See setVerifiedTime.
 	verifiedSecret    *string
 }
 
 func specOf(mg client.Object) spec {
 	if db, ok := mg.(*v1alpha1.PGDatabase); ok {
 		p, o := db.Spec.ForProvider, &db.Status.AtProvider
-		return spec{p.Owner, v1alpha1.PGDatabaseGroupVersionKind, p.LoginCheck, p.DeletionPolicy, &o.CredentialVersion, &o.LoginVerifiedTime, &o.LoginVerifiedSecret}
+		return spec{p.Owner, v1alpha1.PGDatabaseGroupVersionKind, p.LoginCheck, p.DeletionPolicy, &o.CredentialVersion, o.LoginVerifiedTime, &o.LoginVerifiedSecret}
 	}
 	l := mg.(*v1alpha1.PGLogin)
 	p, o := l.Spec.ForProvider, &l.Status.AtProvider
 	role := v1alpha1.Owner{Name: p.Role, ConnectionLimit: p.ConnectionLimit, PasswordFrom: p.PasswordFrom}
 	policy := cmp.Or(p.DeletionPolicy, commonv1alpha1.DeletionDelete)
-	return spec{role, v1alpha1.PGLoginGroupVersionKind, p.LoginCheck, policy, &o.CredentialVersion, &o.LoginVerifiedTime, &o.LoginVerifiedSecret}
+	return spec{role, v1alpha1.PGLoginGroupVersionKind, p.LoginCheck, policy, &o.CredentialVersion, o.LoginVerifiedTime, &o.LoginVerifiedSecret}
+}
+
+func setVerifiedTime(mg client.Object, t metav1.Time) {
+	switch o := mg.(type) {
+	case *v1alpha1.PGDatabase:
+		o.Status.AtProvider.LoginVerifiedTime = &t
+	case *v1alpha1.PGLogin:
+		o.Status.AtProvider.LoginVerifiedTime = &t
+	}
 }
 
 // NamesOf returns the names of a PGDatabase. The database has the name in the spec, else the external
@@ -157,7 +166,8 @@ func (c *Client) Reservation(ctx context.Context, mg setup.Object, server *postg
 func CheckConnectionLimit(mg setup.Object, role *postgresql.RoleFacts, cfg *connect.PostgresConfig) error {
 	highest, want := int(cfg.Limits.ConnectionLimit), Limit(specOf(mg).ConnectionLimit)
 	within := func(limit int) bool { return limit == -1 || want != -1 && want <= limit }
-	if highest == 0 || within(highest) || role != nil && within(role.ConnectionLimit) {
+	notRaised := role != nil && within(role.ConnectionLimit)
+	if highest == 0 || within(highest) || notRaised {
 		return nil
 	}
 	return Errorf(v1alpha1.ReasonLimitExceeded, "connectionLimit %d exceeds the highest value that %s allows: set it to a value from 1 to %d",

@@ -101,7 +101,7 @@ func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn fu
 	}
 	if err != nil {
 		// The status must not have the new version while LoginVerified is about the previous one: the
-		// overlap would already be over when the new credential is delivered.
+		// previous password could already have expired when the new credential is delivered.
 		return nil, err
 	}
 	return v, nil
@@ -138,7 +138,7 @@ func (c *Client) verifySecret(ctx context.Context, secret types.NamespacedName, 
 
 // SecretConflict returns a conflict if the Secret of the login check belongs to another composite.
 // External Secrets would overwrite a Secret without a controller. An object without a composite can
-// check any Secret of its namespace.
+// check any Secret of its namespace. A conflict is a result for the status, and err is a failed read.
 func (c *Connector) SecretConflict(ctx context.Context, mg setup.Object) (conflict, err error) {
 	composite, check := metav1.GetControllerOf(mg), specOf(mg).loginCheck
 	if composite == nil || check == nil {
@@ -149,7 +149,11 @@ func (c *Connector) SecretConflict(ctx context.Context, mg setup.Object) (confli
 		return nil, err
 	}
 	if s == nil {
-		return c.missingSecretConflict(ctx, mg, check.SecretRef.Name, composite.UID)
+		message, err := c.missingSecretConflict(ctx, mg, check.SecretRef.Name, composite.UID)
+		if message == "" {
+			return nil, err
+		}
+		return Errorf(v1alpha1.ReasonConflict, "%s", message), nil
 	}
 	if uid, _ := c.deliveredSecrets.Load(mg.GetUID()); uid == s.GetUID() {
 		return nil, nil

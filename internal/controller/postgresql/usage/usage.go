@@ -78,8 +78,8 @@ func New(mgr ctrl.Manager, o setup.Options) *Meter {
 		kube: mgr.GetClient(), controlPlane: o.ControlPlane, interval: o.UsageInterval,
 		log: o.Logger.WithValues("controller", "usage"), last: map[types.UID]measurement{}, busy: map[string]bool{},
 		connect: func(ctx context.Context, mg *v1alpha1.PGDatabase) (server, error) {
-			_, i, err := o.Postgres.Connect(ctx, mg)
-			return i, err
+			_, instance, err := o.Postgres.Connect(ctx, mg)
+			return instance, err
 		},
 	}
 }
@@ -161,11 +161,11 @@ func (m *Meter) measure(ctx context.Context) *sync.WaitGroup {
 func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatabase) error {
 	counting, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
-	i, err := m.connect(counting, databases[0])
+	instance, err := m.connect(counting, databases[0])
 	if err != nil {
 		return err
 	}
-	used, err := i.Usage(counting, m.controlPlane)
+	used, err := instance.Usage(counting, m.controlPlane)
 	if err != nil {
 		return err
 	}
@@ -181,11 +181,11 @@ func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatab
 			delete(m.last, db.GetUID()) // It was not created yet, or was lost.
 			continue
 		}
-		now := m.last[db.GetUID()]
-		now.outdated = false
-		now.Connections, now.ConnectionLimit = u.Connections, max(u.ConnectionLimit, 0)
-		m.last[db.GetUID()] = now
-		if !started.Before(now.sizeDue) {
+		entry := m.last[db.GetUID()]
+		entry.outdated = false
+		entry.Connections, entry.ConnectionLimit = u.Connections, max(u.ConnectionLimit, 0)
+		m.last[db.GetUID()] = entry
+		if !started.Before(entry.sizeDue) {
 			due[db.GetUID()] = u.Database
 		}
 	}
@@ -195,29 +195,30 @@ func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatab
 		if time.Since(started) > m.interval {
 			return nil // The next round continues.
 		}
-		m.measureSize(ctx, i, uid, database)
+		m.measureSize(ctx, instance, uid, database)
 	}
 	return nil
 }
 
-func (m *Meter) measureSize(ctx context.Context, i server, uid types.UID, database string) {
+func (m *Meter) measureSize(ctx context.Context, instance server, uid types.UID, database string) {
 	ctx, cancel := context.WithTimeout(ctx, sizeTimeout)
 	defer cancel()
 	started := time.Now()
-	size, err := i.Size(ctx, database)
+	size, err := instance.Size(ctx, database)
 	if err != nil {
 		m.log.Debug("Cannot measure the size of a database", "database", database, "error", err)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now, ok := m.last[uid]
+	entry, ok := m.last[uid]
 	if !ok {
 		return
 	}
-	if now.sizeDue = time.Now().Add(max(sizeRounds*m.interval, idleFactor*time.Since(started))); err == nil {
-		now.Size = size
+	entry.sizeDue = time.Now().Add(max(sizeRounds*m.interval, idleFactor*time.Since(started)))
+	if err == nil {
+		entry.Size = size
 	}
-	m.last[uid] = now
+	m.last[uid] = entry
 }
 
 const (

@@ -49,13 +49,14 @@ func (t *changeTracker) changedAt(mg *v1alpha1.SecretCheck, s *corev1.Secret, no
 	defer t.mu.Unlock()
 	previous, known := t.seen[mg.UID]
 	last := mg.Status.AtProvider.ObservedSecret
+	sameAsStatus := last != nil && last.UID == string(s.UID) && last.ResourceVersion == s.ResourceVersion
 	switch {
 	case known && previous.digest == current.digest:
 		current.changedAt = previous.changedAt
 	case known && !previous.changedAt.Before(&current.changedAt):
 		// The API server does not record when a key was removed.
 		current.changedAt = metav1.NewTime(now.Truncate(time.Second))
-	case !known && last != nil && last.DataChangedTime != nil && last.UID == string(s.UID) && last.ResourceVersion == s.ResourceVersion:
+	case !known && sameAsStatus && last.DataChangedTime != nil:
 		current.changedAt = *last.DataChangedTime
 	}
 	t.seen[mg.UID] = current
@@ -81,7 +82,8 @@ func (t *changeTracker) digest(s *corev1.Secret) string {
 func writtenAt(s *corev1.Secret) metav1.Time {
 	at := s.CreationTimestamp
 	for _, f := range s.ManagedFields {
-		if f.Time != nil && f.FieldsV1 != nil && strings.Contains(f.FieldsV1.GetRawString(), `"f:data"`) && at.Before(f.Time) {
+		ownsData := f.FieldsV1 != nil && strings.Contains(f.FieldsV1.GetRawString(), `"f:data"`)
+		if ownsData && f.Time != nil && at.Before(f.Time) {
 			at = *f.Time
 		}
 	}

@@ -43,19 +43,19 @@ func (s externalSecret) writes(name, secret string) bool {
 	if t.Name != "" {
 		name = t.Name
 	}
-	return name == secret && t.CreationPolicy != "None" && (t.Manifest == nil || t.Manifest.APIVersion == "v1" && t.Manifest.Kind == "Secret")
+	targetIsSecret := t.Manifest == nil || t.Manifest.APIVersion == "v1" && t.Manifest.Kind == "Secret"
+	return targetIsSecret && name == secret && t.CreationPolicy != "None"
 }
 
 // decideExternalSecret checks that the ExternalSecret of the contract, and no other, delivers the
 // Secret.
 func decideExternalSecret(spec contract.Spec, f facts) condition {
 	switch err := f.externalSecretsErr; {
-	case err == nil:
 	case notServed(err):
 		return unknown(contract.ReasonExternalSecretAPINotAvailable)
 	case denied(err):
 		return unknown(contract.ReasonExternalSecretAccessDenied)
-	default:
+	case err != nil:
 		return unknown(contract.ReasonExternalSecretReadFailed)
 	}
 	named := slices.IndexFunc(f.externalSecrets, func(u unstructured.Unstructured) bool { return u.GetName() == spec.ExternalSecret })

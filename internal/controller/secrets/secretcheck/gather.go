@@ -206,7 +206,8 @@ func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractPar
 	// names the Secret.
 	if kind := composite.GetKind(); kind == "TerdutServer" || kind == "XTerdutServer" {
 		s := contract.NewSpec(check, nil)
-		return len(s.Rules) == 1 && slices.Equal(contract.RuleTypes(s.Rules), []string{contract.RuleRequired}) && len(s.Workloads) == 0 && s.MaxAge == nil
+		onlyRequiresKey := len(s.Rules) == 1 && slices.Equal(contract.RuleTypes(s.Rules), []string{contract.RuleRequired})
+		return onlyRequiresKey && len(s.Workloads) == 0 && s.MaxAge == nil
 	}
 	c := struct {
 		Spec v1alpha1.ContractParameters `json:"spec"`
@@ -215,9 +216,9 @@ func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractPar
 		return false // The owner is not a SecretContract.
 	}
 	want, got := contract.Sorted(c.Spec), contract.Sorted(check)
-	return want.SecretRef == got.SecretRef && equality.Semantic.DeepEqual(want.RequiredKeys, got.RequiredKeys) &&
-		equality.Semantic.DeepEqual(want.WorkloadRefs, got.WorkloadRefs) && equality.Semantic.DeepEqual(want.Rotation, got.Rotation) &&
-		equality.Semantic.DeepEqual(want.Injection, got.Injection)
+	return equality.Semantic.DeepEqual(
+		[]any{want.SecretRef, want.RequiredKeys, want.WorkloadRefs, want.Rotation, want.Injection},
+		[]any{got.SecretRef, got.RequiredKeys, got.WorkloadRefs, got.Rotation, got.Injection})
 }
 
 // covers reports whether a grant covers a whole contract.

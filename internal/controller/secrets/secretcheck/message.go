@@ -13,22 +13,23 @@ import (
 
 // message returns the message of a condition: what is wrong, and what to do. It is empty if nothing
 // is wrong.
-func (v decision) message(mg *v1alpha1.SecretCheck, r contract.Reason) string {
-	text, w := cmp.Or(messages[r], v.violationMessage(r)), v1alpha1.WorkloadStatus{}
+func (v decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) string {
+	text, w := cmp.Or(messages[reason], v.violationMessage(reason)), v1alpha1.WorkloadStatus{}
 	if i := slices.IndexFunc(v.workloads, func(w v1alpha1.WorkloadStatus) bool {
-		return w.Reason == r || w.Restart != nil && w.Restart.Reason == r
+		return w.Reason == reason || w.Restart != nil && w.Restart.Reason == reason
 	}); i >= 0 {
 		w = v.workloads[i]
 	}
-	if i := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == r }); i >= 0 && text == "" {
+	approvalReason := reason
+	if i := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == reason }); i >= 0 && text == "" {
 		text = "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[i].Path + "."
 		if w.Injection != nil {
-			r = w.Injection.Reason
-			text += injectionMessages[r]
+			approvalReason = w.Injection.Reason
+			text += injectionMessages[w.Injection.Reason]
 		}
 	}
 	if v.contract != "" {
-		text += approvalMessages[r]
+		text += approvalMessages[approvalReason]
 	}
 	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters, nil)
 	return strings.NewReplacer(
@@ -38,20 +39,20 @@ func (v decision) message(mg *v1alpha1.SecretCheck, r contract.Reason) string {
 }
 
 // violationMessage names the first violation with a reason. It is empty if there is none.
-func (v decision) violationMessage(r contract.Reason) string {
-	if r == contract.ReasonMissingRequiredKey && len(v.result.Missing) > 0 {
+func (v decision) violationMessage(reason contract.Reason) string {
+	if reason == contract.ReasonMissingRequiredKey && len(v.result.Missing) > 0 {
 		return fmt.Sprintf("Secret {secret} has no key %q. Missing required keys: %d.", v.result.Missing[0], v.result.MissingCount)
 	}
 	problem, ofSpec := map[contract.Reason]string{
 		contract.ReasonInvalidSpec: "is invalid", contract.ReasonFeatureNotEnabled: "uses a feature that is not implemented",
-	}[r]
+	}[reason]
 	for _, f := range v.result.Violations {
 		switch {
 		case ofSpec && f.Key == "":
 			return fmt.Sprintf("Field %s of the contract %s. Violations: %d.", f.Rule, problem, v.result.ViolationCount)
 		case ofSpec:
 			return fmt.Sprintf("Rule %s of key %q %s. Violations: %d.", f.Rule, f.Key, problem, v.result.ViolationCount)
-		case f.Reason == r:
+		case f.Reason == reason:
 			return fmt.Sprintf("Key %q violates rule %s. Violations: %d.", f.Key, f.Rule, v.result.ViolationCount)
 		}
 	}

@@ -24,7 +24,7 @@ var policyReport = schema.GroupVersionKind{Group: "wgpolicyk8s.io", Version: "v1
 // enablePolicyReports makes the connector write PolicyReports once the API server has the kind.
 func (c *connector) enablePolicyReports(mgr ctrl.Manager) manager.Runnable {
 	return manager.RunnableFunc(func(ctx context.Context) error {
-		c.policyReports.Store(served(ctx, mgr, policyReport))
+		c.policyReports.Store(waitForKind(ctx, mgr, policyReport))
 		return nil
 	})
 }

@@ -71,20 +71,20 @@ func reasonOf(c condition) xpv2.ConditionReason { return cmp.Or(c.reason, setup.
 // debounce returns the previous observation if nothing changed except the time of the check. If only
 // the version of the Secret changed, it delays the new observation until debounceTime has passed.
 func (e *external) debounce(before, after v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
-	same := after.DeepCopy()
-	same.LastCheckedTime = before.LastCheckedTime
-	if equality.Semantic.DeepEqual(before, *same) {
+	masked := after.DeepCopy() // It gets the previous values of the fields that a comparison ignores.
+	masked.LastCheckedTime = before.LastCheckedTime
+	if equality.Semantic.DeepEqual(before, *masked) {
 		return before
 	}
 	if before.LastCheckedTime == nil || e.now().Sub(before.LastCheckedTime.Time) >= debounceTime {
 		return after
 	}
-	same.NextCheckTime = before.NextCheckTime
-	if same.ObservedSecret != nil && before.ObservedSecret != nil {
-		same.ObservedSecret.ResourceVersion = before.ObservedSecret.ResourceVersion
-		same.ObservedSecret.DataChangedTime = before.ObservedSecret.DataChangedTime
+	masked.NextCheckTime = before.NextCheckTime
+	if masked.ObservedSecret != nil && before.ObservedSecret != nil {
+		masked.ObservedSecret.ResourceVersion = before.ObservedSecret.ResourceVersion
+		masked.ObservedSecret.DataChangedTime = before.ObservedSecret.DataChangedTime
 	}
-	if !equality.Semantic.DeepEqual(before, *same) {
+	if !equality.Semantic.DeepEqual(before, *masked) {
 		return after
 	}
 	next := metav1.NewTime(before.LastCheckedTime.Add(debounceTime))

@@ -28,6 +28,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
 )
 
+// This file implements rotation.restartOnChange: it restarts workloads whose containers started before
+// the Secret last changed. Observe calls decideRestarts, and Update calls restart.
+
 const (
 	// settleTime is how long the data of a Secret must be unchanged before workloads are restarted.
 	settleTime = 10 * time.Second
@@ -311,7 +314,7 @@ func (r *restart) outdated() (running, terminating bool) {
 	for i := range r.pods {
 		p := &r.pods[i]
 		switch {
-		case p.Annotations[restartAnnotation+r.contract] == r.version || !r.startedBefore(p):
+		case p.Annotations[restartAnnotation+r.contract] == r.version || !r.startedBefore(p): // The Pod has the current values.
 		case p.DeletionTimestamp != nil:
 			terminating = true
 		default:

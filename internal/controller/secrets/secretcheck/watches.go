@@ -98,7 +98,7 @@ func whenServed(mgr ctrl.Manager, gvk schema.GroupVersionKind, h handler.EventHa
 	m.SetGroupVersionKind(gvk)
 	return source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		go func() {
-			if served(ctx, mgr, gvk) {
+			if waitForKind(ctx, mgr, gvk) {
 				_ = source.Kind[client.Object](mgr.GetCache(), m, h, p...).Start(ctx, q) // It logs errors and retries.
 			}
 		}()
@@ -106,8 +106,8 @@ func whenServed(mgr ctrl.Manager, gvk schema.GroupVersionKind, h handler.EventHa
 	})
 }
 
-// served waits until the API server has a kind. It returns false if the context ends first.
-func served(ctx context.Context, mgr ctrl.Manager, gvk schema.GroupVersionKind) bool {
+// waitForKind waits until the API server has a kind. It returns false if the context ends first.
+func waitForKind(ctx context.Context, mgr ctrl.Manager, gvk schema.GroupVersionKind) bool {
 	err := wait.PollUntilContextCancel(ctx, apiRetry, true, func(context.Context) (bool, error) {
 		_, err := mgr.GetRESTMapper().RESTMapping(gvk.GroupKind(), gvk.Version)
 		return err == nil, nil

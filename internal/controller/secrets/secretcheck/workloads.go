@@ -42,7 +42,8 @@ func checkWorkload(spec contract.Spec, w workload, secret *corev1.Secret) (v1alp
 	s, uses := consume.Check(w.template, target), consume.Uses(&w.template.Spec, target)
 	s.Findings = s.Findings[:min(len(s.Findings), maxWorkloadFindings)]
 	// Uses with possible mistakes are first, because the list is limited.
-	slices.SortStableFunc(uses, func(a, b consume.Use) int { return cmp.Compare(min(len(b.Reasons), 1), min(len(a.Reasons), 1)) })
+	rank := func(u consume.Use) int { return min(len(u.Reasons), 1) } // 1 with mistakes, 0 without.
+	slices.SortStableFunc(uses, func(a, b consume.Use) int { return cmp.Compare(rank(b), rank(a)) })
 	s.Uses, s.UseCount = uses[:min(len(uses), maxWorkloadFindings)], int32(len(uses))
 	return s, outcome(s.Reason)
 }
