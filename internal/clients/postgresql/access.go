@@ -61,21 +61,35 @@ func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpe
 		if spec.Access == AccessOwner {
 			return s.actAs(ctx, r, spec.Owner)
 		}
-		m, err := s.membership(ctx, r.Role, spec.Owner)
-		if err != nil {
-			return err
-		}
-		if m.exists && f.Role.HasAccess() {
-			return errorf(ErrInUse, "role %q still has the access of the owner", r.Role)
-		}
-		return s.apply(ctx, r.Role,
-			step{m.exists, OpChangeAccess, "REVOKE " + ident(spec.Owner) + " FROM " + ident(r.Role)},
-			step{m.exists || m.acts, OpAlterRole, "ALTER ROLE " + ident(r.Role) + " RESET ALL"})
+		return s.leaveOwner(ctx, f, spec.Owner)
 	}, lockKey(KindRole, r.Role))
 	if err != nil {
 		return err
 	}
 	return i.changeAccess(ctx, r, spec, owner)
+}
+
+// leaveOwner ends the membership of a login in the owner role. It reads the result, because REVOKE
+// only warns about a membership that is indirect or, since PostgreSQL 16, from another grantor.
+func (s *session) leaveOwner(ctx context.Context, f *Facts, owner string) error {
+	role := f.names.Role
+	m, err := s.membership(ctx, role, owner)
+	if err != nil {
+		return err
+	}
+	if m.exists && f.Role.HasAccess() {
+		return errorf(ErrInUse, "role %q still has the access of the owner", role)
+	}
+	err = s.apply(ctx, role,
+		step{m.exists, OpChangeAccess, "REVOKE " + ident(owner) + " FROM " + ident(role)},
+		step{m.exists || m.acts, OpAlterRole, "ALTER ROLE " + ident(role) + " RESET ALL"})
+	if err != nil || !m.exists {
+		return err
+	}
+	if m, err = s.membership(ctx, role, owner); err != nil || !m.exists {
+		return err
+	}
+	return errorf(ErrConflict, "role %q stays without LOGIN: an administrator must revoke its membership in %q, which the provider did not grant", role, owner)
 }
 
 // RevokePrivileges removes the privileges of a login in its database, so that it can be dropped.

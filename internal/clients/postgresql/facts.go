@@ -96,7 +96,7 @@ type RoleFacts struct {
 	// SessionsActAsOwner is true for the owner role, and for a second login whose sessions act as
 	// the owner role with the same settings.
 	SessionsActAsOwner bool
-	// MemberOfOwner is true if the owner role of the database was granted to the role.
+	// MemberOfOwner is true if the owner role of the database was granted to the role, directly or not.
 	MemberOfOwner bool
 	// SessionsRemain is true if the role has sessions, but no LOGIN.
 	SessionsRemain bool
@@ -190,7 +190,7 @@ const factsSQL = `SELECT now(), wanted.role,
 	-- FewConnections, MemberOfOwner and SessionsRemain.
 	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
 		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false),
-	EXISTS (SELECT FROM pg_auth_members WHERE roleid = d.datdba AND member = r.oid),
+	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false),
 	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END
 	FROM unnest($1::text[]) WITH ORDINALITY wanted (role, n) LEFT JOIN pg_roles r ON r.rolname = wanted.role::name
 	LEFT JOIN pg_roles o ON o.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2

@@ -234,7 +234,10 @@ func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow,
 
 // reset makes the row describe another object, for which no password has been verified yet.
 func (r *RegistryRow) reset(state State, oid uint32, serverIdentity string) {
-	r.State, r.OID, r.ServerIdentity, r.CredentialVersion, r.SupersededTime = state, oid, serverIdentity, "", time.Time{}
+	if r.OID != oid { // An adopted role keeps the start of its overlap.
+		r.SupersededTime = time.Time{}
+	}
+	r.State, r.OID, r.ServerIdentity, r.CredentialVersion = state, oid, serverIdentity, ""
 }
 
 // CheckQuota returns an ErrQuotaExceeded if the namespace cannot have another database.

@@ -217,14 +217,19 @@ func TestAdoptionByOtherNamespaceEndsPreviousLogins(t *testing.T) {
 	r, neighbour := newRotated(t, "handed", time.Hour), newRotated(t, "neighbour", time.Hour)
 	l := r.addLogin(t, v1alpha1.AccessOwner)
 	change(t, r.cluster, l, func(l *v1alpha1.PGLogin) { l.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionRetain })
-	owner := r.session(t, r.username, r.password, "GRANT CONNECT ON DATABASE handed TO neighbour")
+	guest := neighbour.addLogin(t, v1alpha1.AccessReadOnly)
+	change(t, neighbour.cluster, guest, func(l *v1alpha1.PGLogin) { l.Spec.ForProvider.DeletionPolicy = commonv1alpha1.DeletionRetain })
+	guestSession := neighbour.session(t, guest.Name, firstPassword)
+	neighbour.delete(t, guest)
+	owner := r.session(t, r.username, r.password, "GRANT CONNECT ON DATABASE handed TO neighbour, neighbour_login")
 	hostile, other := r.session(t, l.Name, firstPassword, lockRole), neighbour.session(t, "neighbour", firstPassword)
+	execute(t, "postgres", "GRANT CONNECT ON DATABASE neighbour TO handed_login")
 	next := &v1alpha1.PGDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "bank", Name: "handed", UID: "bank"}, Spec: *r.db.Spec.DeepCopy()}
 	next.Spec.ForProvider.Owner.PasswordFrom.SecretKeyRef.Name = "handed"
 	r.delete(t, l)
 	r.delete(t, r.db)
 	neighbour.delete(t, neighbour.db)
-	if r.settle(t, l) || r.settle(t, r.db) || neighbour.settle(t, neighbour.db) {
+	if r.settle(t, l) || r.settle(t, r.db) || neighbour.settle(t, guest) || neighbour.settle(t, neighbour.db) {
 		t.Fatal("an object was not deleted")
 	}
 	if err := r.kube.Create(t.Context(), next); err != nil {
@@ -244,4 +249,63 @@ func TestAdoptionByOtherNamespaceEndsPreviousLogins(t *testing.T) {
 	r.expect(t, next, xpv2.ReasonAvailable)
 	r.revoked(t, hostile, owner)
 	stillOpen(t, other)
+	stillOpen(t, guestSession)
+}
+
+func TestLockedPreviousLoginDoesNotDisableCurrentOne(t *testing.T) {
+	r := newRotated(t, "stuck", time.Hour)
+	r.completeRotation(t)
+	administrator := r.session(t, server.Superuser, server.Password, "BEGIN; ALTER ROLE stuck CONNECTION LIMIT 9")
+	r.setOverlap(t, 0)
+	r.replacePassword(t, secondPassword)
+	_ = r.reconcile(t, r.db)
+	r.load(t, r.db)
+	if got, works := reason(r.db, xpv2.TypeReady), r.accepts(t, r.username, r.password); !works || !strings.Contains(got, `"stuck" may still have access`) {
+		t.Errorf("the new password works: %t, Ready has the reason %s", works, got)
+	}
+	disconnect(t, administrator)
+	r.expect(t, r.db, xpv2.ReasonAvailable)
+}
+
+func TestLoginStaysDisabledWhileMemberOfOwner(t *testing.T) {
+	r := newRotated(t, "nested", time.Hour)
+	l := r.addLogin(t, v1alpha1.AccessReadOnly)
+	session := r.session(t, l.Name, firstPassword)
+	execute(t, "postgres", "CREATE ROLE nested_group IN ROLE nested ROLE nested_login")
+	_ = r.reconcile(t, l)
+	r.load(t, l)
+	if got := reason(l, xpv2.TypeReady); !strings.HasPrefix(got, `Conflict: role "nested_login" stays without LOGIN`) {
+		t.Errorf("Ready has the reason %s", got)
+	}
+	r.revoked(t, session)
+	execute(t, "postgres", "DROP ROLE nested_group")
+	r.expect(t, l, xpv2.ReasonAvailable)
+}
+
+func TestRemovedLoginLeavesReplacedRole(t *testing.T) {
+	r := newRotated(t, "swapped", time.Hour)
+	l := r.addLogin(t, v1alpha1.AccessOwner)
+	execute(t, "postgres", "DROP ROLE swapped_login", "CREATE ROLE swapped_login LOGIN")
+	change(t, r.cluster, l, func(l *v1alpha1.PGLogin) { l.Annotations[commonv1alpha1.AnnotationRemoved] = "true" })
+	r.expect(t, l, xpv2.ReasonDeleting)
+	r.delete(t, l)
+	if r.settle(t, l) || !query[bool](t, "postgres", "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'swapped_login'") {
+		t.Errorf("want a deleted object and an unchanged role: %s", reason(l, xpv2.TypeSynced))
+	}
+}
+
+func TestRefusedLimitDoesNotKeepAccess(t *testing.T) {
+	r := newRotated(t, "refused", time.Hour)
+	l := r.addLogin(t, v1alpha1.AccessOwner)
+	previous, demoted := r.session(t, r.username, r.password), r.session(t, l.Name, firstPassword)
+	r.completeRotation(t)
+	execute(t, "postgres", "ALTER ROLE refused CONNECTION LIMIT 5", "ALTER ROLE refused_login CONNECTION LIMIT 5")
+	change(t, r.cluster, &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, func(pc *v1alpha1.ClusterProviderConfig) {
+		pc.Spec.Limits.ConnectionLimit = 10
+	})
+	change(t, r.cluster, l, func(l *v1alpha1.PGLogin) { l.Spec.ForProvider.Access = v1alpha1.AccessReadOnly })
+	r.expect(t, l, v1alpha1.ReasonLimitExceeded)
+	r.setOverlap(t, 0)
+	r.expect(t, r.db, v1alpha1.ReasonLimitExceeded)
+	r.revoked(t, previous, demoted)
 }

@@ -32,9 +32,22 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed
 	return managed.ExternalUpdate{ConnectionDetails: e.connectionDetails(mg)}, err
 }
 
-// act creates or updates the database in a fixed order. Each step checks the owner, changes only
-// what differs, and can be repeated after an interruption.
+// act ends the previous login, and applies the spec unless it is blocked. A failure of the first does
+// not prevent the second, which can have to give LOGIN back to the current role.
 func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
+	previousErr := e.endPrevious(ctx, mg, f)
+	if !f.specBlocked {
+		err = e.apply(ctx, mg, f)
+	}
+	if previousErr != nil {
+		return e.failStep(mg, v1alpha1.TypeRoleReady, errors.Join(previousErr, err))
+	}
+	return err
+}
+
+// apply creates or updates the database in a fixed order. Each step checks the owner, changes only
+// what differs, and can be repeated after an interruption.
+func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
 	e.Forget(mg)
 	if err := e.revoke(ctx, mg, f); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)

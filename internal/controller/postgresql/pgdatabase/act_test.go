@@ -177,3 +177,13 @@ func TestPreviousLoginIsRevoked(t *testing.T) {
 		})
 	}
 }
+
+func TestInterruptedRevocationIsRepeated(t *testing.T) {
+	mg, f := newDatabase(), newFacts()
+	mg.Spec.ForProvider.Owner.SecondLogin = &v1alpha1.SecondLogin{Name: "shop_2", Overlap: &metav1.Duration{}}
+	f.Server.Role.Login, f.Credential = false, newCredential("2", password)
+	s := &fakeServer{facts: f.Server}
+	if err := newExternal(t, s).act(t.Context(), mg, f); err != nil || s.changes.Revoked != "shop" {
+		t.Errorf("want the owner role to be revoked, got %q and error %v", s.changes.Revoked, err)
+	}
+}

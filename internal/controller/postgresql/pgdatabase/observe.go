@@ -41,6 +41,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 		}
 		return e.observeError(mg, err)
 	}
+	f.specBlocked = p.Blocked
 	return e.reportPlan(mg, f, p), nil
 }
 
@@ -60,6 +61,8 @@ type facts struct {
 	consumer v1alpha1.ConsumerObservation
 	// secretConflict is set if the login check names the Secret of another composite.
 	secretConflict error
+	// specBlocked is true if the plan is blocked. An update then only ends the previous login.
+	specBlocked bool
 
 	// The other facts are only read before the creation.
 	namespaceDenied  bool
@@ -260,7 +263,7 @@ func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *role.Plan) m
 	if f.Credential != nil && f.Credential.Issued() {
 		o.PreviousLogin = f.PreviousLogin(mg)
 	}
-	if !p.Blocked && previousToEnd(mg, f) != nil { // This report can start the grace period of the previous password.
+	if f.Blocked == nil && previousToEnd(mg, f) != nil { // This report can start the grace period of the previous password.
 		observation.ResourceUpToDate, observation.Diff = false, cmp.Or(observation.Diff, "previous login")
 	}
 	if p.Blocked {

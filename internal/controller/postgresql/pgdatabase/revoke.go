@@ -18,13 +18,13 @@ import (
 // reasonLoginsRevoked is the reason of the event for the logins that an adoption has ended.
 const reasonLoginsRevoked event.Reason = "LoginsRevoked"
 
-// revoke ends all access that must end. No step waits for the success of another one.
+// revoke ends the access of a previous owner and of a replaced password. Neither waits for the other.
 func (e *external) revoke(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
 	revoked, err := e.instance.RevokePredecessor(ctx, f.Reservation, f.Server)
 	if err == nil && len(revoked) > 0 {
 		e.Recorder.Event(mg, event.Normal(reasonLoginsRevoked, fmt.Sprintf("Ended the logins and sessions of the previous owner: roles %q", revoked)))
 	}
-	return errors.Join(err, e.endPrevious(ctx, mg, f), e.revokeReplaced(ctx, mg, f))
+	return errors.Join(err, e.revokeReplaced(ctx, mg, f))
 }
 
 // previousToEnd returns the previous login if its deadline has passed, or is not that on the server.
@@ -63,10 +63,11 @@ func (e *external) endPrevious(ctx context.Context, mg *v1alpha1.PGDatabase, f *
 }
 
 // revokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
-// could set the previous password again. It gets LOGIN back together with the new password.
+// could set the previous password again. It gets LOGIN back together with the new password. A role
+// without LOGIN is revoked again: an interrupted attempt can have left a session that is still starting.
 func (e *external) revokeReplaced(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
 	r, server := f.Role(f.Credential.Login)
-	if role.Overlap(mg) != 0 || !f.Credential.Issued() || !server.Role.HasAccess() ||
+	if role.Overlap(mg) != 0 || !f.Credential.Issued() || server.Role == nil ||
 		server.RoleRow == nil || server.RoleRow.CredentialVersion == f.Credential.Version.ID {
 		return nil
 	}

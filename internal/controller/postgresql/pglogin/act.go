@@ -25,7 +25,7 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 }
 
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
-	if removed(mg) {
+	if removed(mg) || e.facts.Blocked != nil {
 		if err := e.instance.Revoke(ctx, e.facts.Reservation); err != nil {
 			return managed.ExternalUpdate{}, fail(mg, err)
 		}
@@ -95,6 +95,8 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	switch { // Cases that only set a condition keep the role, so the runtime calls Delete again.
 	case errors.Is(err, postgresql.ErrRestoredCopy):
 		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
+	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg): // The composite no longer has a deletion policy for it.
+		return managed.ExternalDelete{}, fail(mg, e.instance.RetainRole(ctx, *r))
 	case err != nil && !ownerLoginFailed && !errors.Is(err, postgresql.ErrNotFound):
 		return managed.ExternalDelete{}, fail(mg, err)
 	case ownerLoginFailed && ownerWasReady:

@@ -42,8 +42,17 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.E
 	o := e.Report(mg, f, p)
 	if f.Blocked == nil {
 		o.ConnectionDetails = e.ConnectionDetails(e.database.Status.AtProvider.Consumer, e.Names.Role)
+	} else if revokesWhileBlocked(mg, f) {
+		o.ResourceUpToDate, o.Diff = false, "access"
 	}
 	return o, nil
+}
+
+// revokesWhileBlocked reports whether a blocked login owns its role, which must lose the access Owner.
+// The role then stays without LOGIN until the spec can be applied.
+func revokesWhileBlocked(mg *v1alpha1.PGLogin, f *role.Facts) bool {
+	owned := f.Reservation.Role != "" && f.Server.Check(postgresql.KindRole, f.Reservation) == nil
+	return owned && !errors.Is(f.Blocked, postgresql.ErrRestoredCopy) && demoted(mg, f) && f.Server.Role.HasAccess()
 }
 
 // removed reports whether the composite no longer has this login. It deletes the object when Ready
@@ -60,7 +69,10 @@ func (e *external) observeRemoved(ctx context.Context, mg *v1alpha1.PGLogin) (bo
 	}
 	if e.Holds(mg, f.RoleRow) && f.Role.HasAccess() {
 		e.facts = &role.Facts{Reservation: postgresql.Reservation{Names: e.Names, Owner: f.RoleRow.Owner}}
-		return false, nil
+		// A role that was replaced is not the provider's to change.
+		if !errors.Is(f.Check(postgresql.KindRole, e.facts.Reservation), postgresql.ErrIdentityChanged) {
+			return false, nil
+		}
 	}
 	setup.Mark(mg, xpv2.Deleting())
 	return true, nil

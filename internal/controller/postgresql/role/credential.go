@@ -246,7 +246,7 @@ func (f *Facts) overlapEnd(mg *v1alpha1.PGDatabase, server *postgresql.Facts) *t
 		return after(server.RoleRow.SupersededTime)
 	case delivered == nil || status.CredentialVersion.ID != f.Credential.Version.ID || !IsTrue(mg, v1alpha1.TypeLoginVerified):
 		return end // The current credential is not known to be delivered.
-	case end == nil || after(delivered.Time).Before(*end): // An adopted role keeps an earlier deadline.
+	case end == nil || after(delivered.Time).Before(*end): // A deadline without a known start is never extended.
 		return after(delivered.Time)
 	}
 	return end

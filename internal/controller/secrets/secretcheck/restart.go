@@ -230,10 +230,10 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	}
 	state := r.rollout(now)
 	old, terminating := r.outdated()
-	if r.restart.loginKeys.fixedUsername(&r.template.Spec, r.target.Secret) {
-		if old {
-			return contract.ReasonRestartWouldBreakLogin
-		}
+	switch keys := r.restart.loginKeys; {
+	case old && keys.wrongUsername(&r.template.Spec, r.target.Secret):
+		return contract.ReasonRestartWouldBreakLogin
+	case !old && keys.fixedUsername(&r.template.Spec, r.target.Secret):
 		return contract.ReasonFixedUsername
 	}
 	if restarted := r.template.Annotations[restartAnnotation+r.contract] == r.version; restarted || !old {

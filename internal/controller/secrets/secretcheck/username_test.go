@@ -113,3 +113,23 @@ func TestNoContractRestartsIntoBrokenLogin(t *testing.T) {
 	c.pass(time.Minute)
 	c.want(0, "False ContractNotSatisfied")
 }
+
+func TestFixedUsernameIsRestartedIfSecretHasIt(t *testing.T) {
+	for _, fixed := range []string{"orders", "orders_2"} {
+		for _, delivered := range []string{"orders", "orders_2"} {
+			t.Run(fixed+" gets "+delivered, func(t *testing.T) {
+				c := newCluster(t, approvedDeployment(func(d *appsv1.Deployment) {
+					container := &d.Spec.Template.Spec.Containers[0]
+					container.Env = append(container.Env, corev1.EnvVar{Name: "PGUSER", Value: fixed})
+				}))
+				c.deliver(delivered, time.Hour)
+				c.pass(time.Minute)
+				if fixed == delivered {
+					c.want(1, "False FixedUsername")
+				} else {
+					c.want(0, "False RestartWouldBreakLogin")
+				}
+			})
+		}
+	}
+}
