@@ -36,12 +36,14 @@ func (c *CLI) Run() error {
 		}
 		current, err := read(filepath.Join(c.Current, name))
 		if errors.Is(err, fs.ErrNotExist) {
-			current, err = &extv1.CustomResourceDefinition{}, nil
+			current = &extv1.CustomResourceDefinition{}
+		} else if err != nil {
+			return err
 		}
 		for _, change := range breaking(released, current) {
 			found = append(found, name+": "+change)
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return fmt.Errorf("cannot compare definitions: %w", err)
