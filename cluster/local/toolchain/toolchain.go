@@ -53,21 +53,22 @@ func Prepare(ctx context.Context, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	steps = append(steps, step{name: "the product", cost: productCost, run: func(ctx context.Context) error {
+	// The product comes first, so that a mistake in it is reported before the long builds.
+	product := step{name: "the product", cost: productCost, run: func(ctx context.Context) error {
 		// This compiles the packages without linking the programs, which would take 20 seconds each
 		// time.
 		_, err := goCommand(ctx, filepath.Join(b.modules, "..", ".."), append([]string{"list", "-export", "-f={{.Name}}"}, programs...)...)
 		return err
-	}})
-	return run(ctx, progress, steps)
+	}}
+	return run(ctx, progress, append([]step{product}, steps...))
 }
 
 // programs are the packages of this repository that a started control plane runs. Compiled together, they
 // are compiled once.
 var programs = []string{"./cmd/provider", "./functions/...", "./test/terdutserver/...", "./cluster/local/cmd/run"}
 
-// productCost is how long the programs take to compile after the tools, on two cores.
-const productCost = 2 * time.Minute
+// productCost is how long the programs take to compile on two cores with an empty cache.
+const productCost = 5 * time.Minute
 
 func newBuilder(ctx context.Context, progress io.Writer) (builder, error) {
 	root, err := Root(ctx)

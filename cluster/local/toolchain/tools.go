@@ -34,7 +34,7 @@ type tool struct {
 	pkg string
 	// omit has the source files that the build leaves out.
 	omit *omission
-	// cost is the build time on two cores with an empty cache, after the previous tools in Plane.
+	// cost is the build time on two cores with an empty cache, after the product and the previous tools in Plane.
 	cost time.Duration
 }
 
@@ -82,7 +82,7 @@ var tools = map[string]tool{
 	// The Crossplane CLI has the same name, but prints no version for this flag.
 	Crossplane: {
 		installed: []program{{name: "crossplane", args: "--version", oldest: version{2, 4}}},
-		module:    "kubernetes", pkg: CrossplaneModule + "/cmd/crossplane", cost: 4 * time.Minute,
+		module:    "kubernetes", pkg: CrossplaneModule + "/cmd/crossplane", cost: 90 * time.Second,
 	},
 	KVServer: {
 		installed: []program{{name: "bao", args: "version", oldest: version{2, 0}}, {name: "vault", args: "version", oldest: version{1, 14}}},
@@ -100,7 +100,7 @@ var tools = map[string]tool{
 			"cmd/controller/webhook.go", "apis/externalsecrets/v1/externalsecret_webhook.go", "apis/externalsecrets/v1/secretstore_webhook.go",
 		}},
 	},
-	CrossplaneCLI: {module: "crossplane-cli", pkg: "github.com/crossplane/cli/v2/cmd/crossplane", cost: 3 * time.Minute},
+	CrossplaneCLI: {module: "crossplane-cli", pkg: "github.com/crossplane/cli/v2/cmd/crossplane", cost: 90 * time.Second},
 }
 
 // Names of the modules for ModuleDir.

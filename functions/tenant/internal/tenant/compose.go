@@ -57,7 +57,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	}
 	logins := t.composeLogins()
 	if revoking := t.composeRemovedLogins(); len(revoking) > 0 {
-		logins = composite.Waiting(v1alpha1.TypeLoginsReady, strings.Join(revoking, " "))
+		logins = composite.Waiting(v1alpha1.TypeLoginsReady, "%s", strings.Join(revoking, " "))
 	}
 	if t.Err != nil {
 		return nil, t.Err
