@@ -65,7 +65,7 @@ type runner struct {
 	tenants  int
 }
 
-// run injects n faults, or all if n is 0. A quarter of a sample, rounded up, are kills.
+// run injects about n faults, or all if n is 0. A quarter of a sample, rounded up, are kills.
 func (r *runner) run(ctx context.Context, n, workers int) error {
 	progressf("Recording the writes of %d Tenants without faults.", recordedLifecycles)
 	points, err := r.record(ctx)

@@ -63,9 +63,8 @@ func (a Conditions) Get(t xpv2.ConditionType) (xpv2.Condition, bool) {
 // None reports whether the provider has not set any condition yet.
 func (a Conditions) None() bool { return len(a.Status.Conditions) == 0 }
 
-// If returns the conditions if the object has the desired spec, and none otherwise. Then the
-// composite resource has the same conditions before and after Crossplane updates that spec, which
-// saves an update of the composite resource.
+// If ignores the conditions of an object that does not have the desired spec yet, because they
+// describe its previous spec.
 func (a Conditions) If(hasSpec bool) Conditions {
 	if hasSpec {
 		return a

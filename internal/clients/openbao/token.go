@@ -156,7 +156,8 @@ func (c *Client) renewStaticToken(ctx context.Context) error {
 	// renewed before can be denied for a time, for example while its namespace is locked.
 	renewedBefore := time.Now().Before(s.expires)
 	refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
-	if err != nil && (renewedBefore || !refused) {
+	notRenewable := refused && !renewedBefore // Its TTL is 0 below.
+	if err != nil && !notRenewable {
 		return err
 	}
 	s.token = c.auth.Token

@@ -46,6 +46,7 @@ func (i *Instance) EnsureDatabase(ctx context.Context, r Reservation, spec Datab
 		if f.Role == nil {
 			return errorf(ErrNotFound, "cannot create database %q: its owner, role %q, does not exist", r.Database, r.Role)
 		}
+		// The management role must be a member of the owner role.
 		if err := s.joinRole(ctx, f); err != nil {
 			return err
 		}
@@ -54,6 +55,7 @@ func (i *Instance) EnsureDatabase(ctx context.Context, r Reservation, spec Datab
 				return err
 			}
 		}
+		// The registry row gets the OID. It keeps the identity of the server that created the database.
 		row := *f.DatabaseRow
 		if row.ServerIdentity == "" || row.OID == 0 {
 			row.ServerIdentity = s.identity

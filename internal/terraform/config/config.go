@@ -22,10 +22,11 @@ func Provider(ctx context.Context) (*config.Provider, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := config.NewProvider(s, "openbao", "github.com/ryuvia/provider-terdut", []byte("name: ryuvia/openbao\nresources: {}\n"),
+	emptyMetadata := []byte("name: ryuvia/openbao\nresources: {}\n")
+	p := config.NewProvider(s, "openbao", "github.com/ryuvia/provider-terdut", emptyMetadata,
 		config.WithRootGroup("access.openbao.terdut.ryuvia.com"),
 		config.WithShortName("terdut"),
-		config.WithIncludeList(nil),
+		config.WithIncludeList(nil), // No resource uses the Terraform CLI.
 		config.WithTerraformPluginFrameworkProvider(tf),
 		config.WithTerraformPluginFrameworkIncludeList([]string{".+"}),
 		config.WithDefaultResourceOptions(configure),
@@ -114,7 +115,7 @@ func roleMarkers(backend string) map[string][]string {
 	}
 }
 
-// list returns the markers of a list of strings with a maximum length and a pattern.
+// list returns the markers of a list whose items have a maximum length and a pattern.
 func list(length int, pattern string, markers ...string) []string {
 	return append([]string{
 		"+kubebuilder:validation:MaxItems=64",

@@ -22,13 +22,14 @@ import (
 func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI) error {
 	name := meta.GetExternalName(mg)
 	previous, err := previousName(ctx, mg, api)
+	wouldOrphan := previous != ""
 	switch {
 	case err != nil:
 		return connect.WithReason(err, baosecret.ReasonOf(err))
-	case previous == "" && name == "":
+	case !wouldOrphan && name == "":
 		// A namespace has no dots, so the default is unique.
 		return setup.SetExternalName(ctx, c.kube, mg, "terdut."+mg.GetNamespace()+"."+mg.GetName())
-	case previous == "":
+	case !wouldOrphan:
 		return nil
 	case meta.WasDeleted(mg):
 		meta.SetExternalName(mg, previous)

@@ -160,7 +160,8 @@ func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (bl
 		}
 		if len(registered) > 0 && !slices.Contains(registered, e.Names.Database) {
 			e.Names.Database = registered[0]
-			if name := meta.GetExternalName(mg); len(registered) > 1 || name != "" && !meta.WasDeleted(mg) {
+			name := meta.GetExternalName(mg)
+			if renamed := name != "" && !meta.WasDeleted(mg); renamed || len(registered) > 1 {
 				return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
 					"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
 			}
@@ -231,7 +232,8 @@ func (e *external) reportServer(mg *v1alpha1.PGDatabase, f *postgresql.Facts) {
 		o.Owner, o.Encoding, o.Locale = d.Owner, d.Encoding, d.Collate
 		// The OID stays if the database is lost, and shows that this object had one. The database of
 		// another owner must not set it.
-		if r := f.DatabaseRow; r != nil && r.Owner.Holder == string(mg.GetUID()) || onlyObserves(mg) {
+		heldByThisObject := f.DatabaseRow != nil && f.DatabaseRow.Owner.Holder == string(mg.GetUID())
+		if heldByThisObject || onlyObserves(mg) {
 			o.DatabaseOID = int64(d.OID)
 		}
 	}
@@ -248,7 +250,10 @@ func (e *external) reportServer(mg *v1alpha1.PGDatabase, f *postgresql.Facts) {
 // keeps its user name.
 func lastLogin(n postgresql.Names, f *postgresql.Facts) string {
 	works := func(f *postgresql.Facts) bool { return f.Role != nil && f.Role.Login && f.RoleRow != nil }
-	if !works(f.Second) || works(f) && f.RoleRow.CredentialTime.After(f.Second.RoleRow.CredentialTime) {
+	if !works(f.Second) {
+		return n.Role
+	}
+	if works(f) && f.RoleRow.CredentialTime.After(f.Second.RoleRow.CredentialTime) {
 		return n.Role
 	}
 	return n.Second

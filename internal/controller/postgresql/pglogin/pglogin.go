@@ -52,6 +52,7 @@ type connector struct{ *role.Connector }
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGLogin) (managed.TypedExternalClient[*v1alpha1.PGLogin], error) {
 	cfg, instance, err := c.Postgres.Connect(ctx, mg)
 	if err != nil && role.Retains(mg) {
+		// A deletion that retains the role must not wait for the server. This client lets it complete.
 		return connect.Waiting[*v1alpha1.PGLogin](connect.ReasonConfigNotReady, ""), nil
 	}
 	if err != nil {
