@@ -7,6 +7,7 @@ package server
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -38,10 +39,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 		compose = composeTerdutTeam
 	}
 	out, err := compose(c)
-	if err == nil {
-		err = c.err
-	}
-	if err != nil {
+	if err := errors.Join(err, c.err); err != nil {
 		return nil, err
 	}
 	out.Resources = c.resources
@@ -136,7 +134,8 @@ func alwaysReady(*object) bool { return true }
 
 // A composer composes the resources of one composite.
 type composer struct {
-	in      composite.Input
+	in composite.Input
+	// subject has the name and namespace of the user's object: the composite, or its claim.
 	subject composite.Subject
 	// observed composed resources by composition resource name.
 	observed map[string]*object
@@ -146,9 +145,10 @@ type composer struct {
 	resources map[string]composite.Resource
 	// applied has the resources whose observed object matches the desired one.
 	applied map[string]bool
-	// missing is true if a resource cannot be created yet.
-	missing bool
-	err     error
+	// postponed is true if compose has left out a resource that cannot be created yet.
+	postponed bool
+	// err is set by compose, so that its callers need no error handling. Compose returns it.
+	err error
 }
 
 func newComposer(in composite.Input) (*composer, error) {
@@ -182,11 +182,12 @@ type desired struct {
 	spec any
 }
 
-// compose adds a resource to the result if it exists already, or if canCreate is true.
+// compose adds a resource to the result if it exists already, or if canCreate is true. The resource
+// is ready once Crossplane has applied the desired fields, and ready is true for the observed object.
 func (c *composer) compose(resource string, d desired, canCreate bool, ready func(*object) bool) {
 	o := c.observed[resource]
 	if o == nil && !canCreate {
-		c.missing = true
+		c.postponed = true
 		return
 	}
 	m, err := c.manifest(kindOf(resource), d)
@@ -210,7 +211,7 @@ func (c *composer) manifest(kind schema.GroupVersionKind, d desired) (*structpb.
 	if err != nil {
 		return nil, err
 	}
-	return m, stamp(m)
+	return m, setDesiredHash(m)
 }
 
 // generatedName returns the name of a composed resource. It contains a hash, so that no user can
@@ -241,7 +242,7 @@ func (c *composer) ready() bool {
 			return false
 		}
 	}
-	return !c.missing
+	return !c.postponed
 }
 
 // toStruct converts any value that encodes to a JSON object.

@@ -14,19 +14,20 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// This file restarts the replicas when the Secret with their database password changes.
+// This file restarts the replicas when the Secret with their database password changes. Functions
+// do not read Secrets, so composeCredential composes a SecretCheck, whose status has the time of the
+// last change. restartAnnotations copies that time to the Pod template.
 
 const (
 	// annotationRestart of the Pod template is the time of a change of the database's Secret. A new
 	// value restarts the replicas, because they read the Secret when they start.
 	annotationRestart = "terdut.ryuvia.com/database-credential-changed"
-	// settleTime is how long the Secret must be unchanged before the replicas are restarted. The
+	// restartDelay is how long the Secret must be unchanged before the replicas are restarted. The
 	// SecretCheck can report a change 10 seconds late.
-	settleTime = 15 * time.Second
+	restartDelay = 15 * time.Second
 )
 
-// A credential is the state of the Secret with the database password. A SecretCheck reports it:
-// this function never reads the Secret.
+// A credential is the state of the Secret with the database password.
 type credential struct {
 	// secret is the name of the Secret. It is empty if the database has no password.
 	secret string
@@ -43,16 +44,13 @@ type credential struct {
 // missing reports whether the Secret does not exist.
 func (c credential) missing() bool { return c.checked && c.exists.Status == corev1.ConditionFalse }
 
-// permitsStart reports whether the Deployment can be created.
-func (c credential) permitsStart() bool { return c.secret == "" || c.checked && !c.missing() }
-
 // composeCredential composes the SecretCheck of the database's Secret.
 func (s *server) composeCredential() error {
 	o := s.observed[resourceCredential]
 	ref := s.password()
 	if ref == nil && o != nil && !s.database.ready {
-		// There is no Deployment yet, and the database is not ready any more. Keep the SecretCheck
-		// as it is.
+		// Neither the database nor a Deployment names the Secret now. Take the name from the existing
+		// SecretCheck, which Crossplane would otherwise delete.
 		check := &composite.Object[secretsv1alpha1.SecretCheckSpec, struct{}]{}
 		if err := composite.Decode(composite.Pick(o.manifest, "spec"), check); err != nil {
 			return fmt.Errorf("observed resource %q: %w", resourceCredential, err)
@@ -76,7 +74,8 @@ func (s *server) composeCredential() error {
 		return nil
 	}
 	s.credential.exists, s.credential.checked = o.conditions().Get(secretsv1alpha1.TypeSecretExists)
-	if seen := o.Status.AtProvider.ObservedSecret; seen != nil && seen.Name == ref.Name && s.credential.exists.Status == corev1.ConditionTrue {
+	seen := o.Status.AtProvider.ObservedSecret
+	if seen != nil && seen.Name == ref.Name && s.credential.exists.Status == corev1.ConditionTrue {
 		s.credential.version = seen.UID + "/" + seen.ResourceVersion
 		if seen.DataChangedTime != nil {
 			s.credential.changedAt = seen.DataChangedTime.Time
@@ -106,7 +105,10 @@ func (s *server) restartAnnotations() map[string]any {
 		return nil // New replicas read the current Secret.
 	}
 	restart := d.Spec.Template.Annotations[annotationRestart]
-	if c := s.credential; c.changedSince(d) && s.database.accepts(c) && s.in.Now.Sub(c.changedAt) >= settleTime {
+	c := s.credential
+	// A Tenant reports the version of its Secret that has logged in. Other databases report none.
+	works := s.database.ready && (s.database.verifiedSecret == "" || s.database.verifiedSecret == c.version)
+	if c.changedSince(d) && works && s.in.Now.Sub(c.changedAt) >= restartDelay {
 		restart = c.changedAt.UTC().Format(time.RFC3339)
 	}
 	if restart == "" {
@@ -120,12 +122,6 @@ func (s *server) restartAnnotations() map[string]any {
 func (c credential) changedSince(d *deployment) bool {
 	created, restarted := composite.Time(d.Metadata.CreationTimestamp), composite.Time(d.Spec.Template.Annotations[annotationRestart])
 	return c.changedAt.After(created) && c.changedAt.After(restarted)
-}
-
-// accepts reports whether the database is ready and, if it has a Tenant, whether a login with this
-// version of the Secret has succeeded.
-func (d database) accepts(c credential) bool {
-	return d.ready && (d.verifiedSecret == "" || d.verifiedSecret == c.version)
 }
 
 const messageCredential = "Waiting until all replicas run with the current credential."

@@ -50,7 +50,7 @@ type database struct {
 	// verifiedSecret is the version of the Secret that last logged in successfully, if a Tenant
 	// verifies this.
 	verifiedSecret string
-	// tenant is set once the Tenant of the spec is Ready.
+	// tenant is set once the Tenant of the spec is Ready. Then the function requests its PGDatabase.
 	tenant *tenant
 }
 
@@ -93,8 +93,8 @@ func dsn(user, host string, port int32, database string, sslMode postgresqlv1alp
 }
 
 // resolveConnection finds the database connection for the replicas. While the spec's database is
-// not ready, the replicas keep the connection that they have. If that cannot be read, nothing may
-// change: the replicas would restart without a database.
+// not ready, it reads their current connection from the Deployment. If the Deployment has none, it
+// returns an error, because the replicas would otherwise restart without a database.
 func (s *server) resolveConnection() error {
 	s.connection = s.database.connection
 	d := s.deployment
@@ -106,13 +106,14 @@ func (s *server) resolveConnection() error {
 			continue
 		}
 		for _, e := range container.Env {
+			ref := ptr.Deref(e.ValueFrom, corev1.EnvVarSource{}).SecretKeyRef
 			switch {
 			case e.Name == envDSN:
 				s.connection.dsn = e.Value
-			case e.Name == envPassword && e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil:
-				s.connection.password = &commonv1alpha1.LocalSecretKeySelector{Name: e.ValueFrom.SecretKeyRef.Name, Key: e.ValueFrom.SecretKeyRef.Key}
-			case e.Name == envUser && e.ValueFrom != nil && e.ValueFrom.SecretKeyRef != nil:
-				s.connection.username = &commonv1alpha1.LocalSecretKeySelector{Name: e.ValueFrom.SecretKeyRef.Name, Key: e.ValueFrom.SecretKeyRef.Key}
+			case e.Name == envPassword && ref != nil:
+				s.connection.password = &commonv1alpha1.LocalSecretKeySelector{Name: ref.Name, Key: ref.Key}
+			case e.Name == envUser && ref != nil:
+				s.connection.username = &commonv1alpha1.LocalSecretKeySelector{Name: ref.Name, Key: ref.Key}
 			}
 		}
 	}
@@ -264,7 +265,7 @@ func (s *server) tenantDatabase(name string) (database, error) {
 		if err := composite.Decode(i, d); err != nil {
 			return database{}, fmt.Errorf("required resource %q: %w", requiredTenantDatabase, err)
 		}
-		// The object was selected by a label, which any user can set.
+		// Crossplane selects PGDatabases by a label, which any user can set. So check the owner.
 		if t.composes(d.Metadata) {
 			o := d.Status.AtProvider
 			consumer, verifiedSecret = o.Consumer, o.LoginVerifiedSecret

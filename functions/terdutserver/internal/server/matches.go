@@ -18,13 +18,13 @@ const annotationDesired = "terdut.ryuvia.com/desired"
 // matches reports whether Crossplane has applied a manifest, and no user has changed its fields
 // since.
 func matches(o *object, manifest *structpb.Struct) bool {
-	return o.Metadata.Annotations[annotationDesired] == field(manifest, "metadata", "annotations", annotationDesired).GetStringValue() &&
-		contains(field(o.manifest, "metadata", "labels"), field(manifest, "metadata", "labels")) &&
-		contains(field(o.manifest, "spec"), field(manifest, "spec"))
+	sameHash := o.Metadata.Annotations[annotationDesired] == field(manifest, "metadata", "annotations", annotationDesired).GetStringValue()
+	hasLabels := contains(field(o.manifest, "metadata", "labels"), field(manifest, "metadata", "labels"))
+	return sameHash && hasLabels && contains(field(o.manifest, "spec"), field(manifest, "spec"))
 }
 
-// stamp sets annotationDesired.
-func stamp(manifest *structpb.Struct) error {
+// setDesiredHash sets annotationDesired.
+func setDesiredHash(manifest *structpb.Struct) error {
 	labelsAndSpec := structpb.ListValue{Values: []*structpb.Value{field(manifest, "metadata", "labels"), field(manifest, "spec")}}
 	b, err := json.Marshal(labelsAndSpec.AsSlice())
 	if err != nil {
@@ -66,6 +66,7 @@ func contains(observed, desired *structpb.Value) bool {
 // containsItems is contains for lists. It compares items by name. Items without a name are compared
 // by position, so both lists must have the same length then.
 func containsItems(observed, desired []*structpb.Value) bool {
+	nameOf := func(item *structpb.Value) string { return field(item.GetStructValue(), "name").GetStringValue() }
 	byName := map[string]*structpb.Value{}
 	for _, item := range observed {
 		byName[nameOf(item)] = item
@@ -82,8 +83,4 @@ func containsItems(observed, desired []*structpb.Value) bool {
 		}
 	}
 	return true
-}
-
-func nameOf(item *structpb.Value) string {
-	return item.GetStructValue().GetFields()["name"].GetStringValue()
 }

@@ -13,8 +13,10 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// Requirements for the database. A requirement that checks a fixed name uses the composition
-// resource name as its key.
+// This file asks Crossplane for other objects (requirements), which arrive with the next call: the
+// database, and objects that already have the name of a resource that the function wants to create.
+
+// Keys of the requirements for the database. The other keys are composition resource names.
 const (
 	requiredCluster        = "database-cluster"
 	requiredTenant         = "database-tenant"

@@ -15,7 +15,9 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
 
-// A server composes the resources of a TerdutServer.
+// A server composes the resources of a TerdutServer. Three maps have their state by composition
+// resource name: s.observed has those that exist, s.applied those that also have the desired spec,
+// and s.resources the desired ones with their readiness.
 type server struct {
 	*composer
 
@@ -23,13 +25,14 @@ type server struct {
 	database database
 	// connection of the replicas to their database.
 	connection connection
+	// credential is the state of the Secret with the database password.
 	credential credential
 	// deployment is nil if it does not exist.
 	deployment *deployment
 }
 
 // composeServer composes an on-call server: its workload, the Bootstrap that creates the provider's
-// account on it, its route and its teams.
+// account on it, its route and its teams. Each step uses the fields that earlier steps have set.
 func composeServer(c *composer) (*composite.Composition, error) {
 	s := &server{composer: c}
 	var err error
@@ -115,7 +118,7 @@ func (s *server) serverCondition() composite.Condition {
 	case s.observed[resourceRoute] == nil && !s.resources[resourceBootstrap].Ready:
 		return composite.Waiting(ct, "The route is created when the server is bootstrapped.")
 	}
-	if r := s.observed[resourceRoute]; r != nil && s.applied[resourceRoute] {
+	if r := s.observed[resourceRoute]; s.applied[resourceRoute] {
 		if _, reason := routeStatus(r); reason != "" {
 			return composite.False(ct, v1alpha1.ReasonRouteRejected, "The Gateway does not accept HTTPRoute %q: %s. See its status.", r.Metadata.Name, reason)
 		}
@@ -127,13 +130,16 @@ func (s *server) serverCondition() composite.Condition {
 // to it.
 func (s *server) composeAccess() {
 	canCreate := s.serverReady() && s.namesFree()
-	s.compose(resourceBootstrap, desired{name: s.fixedNames()[resourceBootstrap], spec: map[string]any{"forProvider": oncallv1alpha1.BootstrapParameters{
+	name := s.fixedNames()
+	bootstrap := oncallv1alpha1.BootstrapParameters{
 		Endpoint: s.endpoint(), AdminUsername: s.spec.Admin.Username, AdminEmail: s.spec.Admin.Email, AdminKeySecretRef: s.spec.Admin.KeySecretRef,
 		DeletionPolicy: s.spec.DeletionPolicy, KeyRotation: s.spec.KeyRotation,
-	}}}, canCreate, (*object).isReady)
-	s.compose(resourceConfig, desired{name: s.fixedNames()[resourceConfig], spec: oncallv1alpha1.ProviderConfigSpec{
-		BootstrapRef: &oncallv1alpha1.BootstrapReference{Name: s.fixedNames()[resourceBootstrap]}, AllowedTeams: s.spec.AllowedTeams,
-	}}, canCreate, func(o *object) bool { return o.conditions().AreTrue(oncallv1alpha1.TypeHealthy) })
+	}
+	s.compose(resourceBootstrap, desired{name: name[resourceBootstrap], spec: map[string]any{"forProvider": bootstrap}}, canCreate, (*object).isReady)
+
+	config := oncallv1alpha1.ProviderConfigSpec{BootstrapRef: &oncallv1alpha1.BootstrapReference{Name: name[resourceBootstrap]}, AllowedTeams: s.spec.AllowedTeams}
+	isHealthy := func(o *object) bool { return o.conditions().AreTrue(oncallv1alpha1.TypeHealthy) }
+	s.compose(resourceConfig, desired{name: name[resourceConfig], spec: config}, canCreate, isHealthy)
 }
 
 const messageNoBootstrap = "The provider creates its account when the server answers."
@@ -159,7 +165,7 @@ func (s *server) bootstrapCondition() composite.Condition {
 	case c.Status != corev1.ConditionTrue || s.resources[resourceConfig].Ready:
 		return c
 	}
-	if config != nil && s.applied[resourceConfig] {
+	if s.applied[resourceConfig] { // The account exists, so report why the ProviderConfig is not healthy.
 		healthy, ok := config.conditions().Get(oncallv1alpha1.TypeHealthy)
 		if ok && healthy.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, healthy.Reason) {
 			return composite.Condition{Type: ct, Status: healthy.Status, Reason: string(healthy.Reason), Message: healthy.Message}
@@ -176,7 +182,7 @@ func (s *server) composeTeams() {
 			t.DisplayName = &t.Name
 		}
 		resource := prefixTerdutTeam + t.Name
-		// The Team waits for the provider's account by itself.
+		// It only needs the ProviderConfig. Its Team then waits for the provider's account.
 		s.compose(resource, desired{
 			name: s.generatedName(resource, s.subject.Name+"-"+t.Name), labels: map[string]any{labelTeam: t.Name},
 			spec: v1alpha1.TerdutTeamSpec{ServerRef: server, TeamSettings: t.TeamSettings},
@@ -190,7 +196,7 @@ func (s *server) composeTeams() {
 // first problem of a team.
 func (s *server) teamsCondition() composite.Condition {
 	const ct = v1alpha1.TypeTeamsReady
-	ready := true
+	ready := s.resources[resourceBootstrap].Ready && s.applied[resourceConfig]
 	for _, t := range s.spec.Teams {
 		if problem := s.problem(ct, prefixTerdutTeam+t.Name); problem != nil {
 			return *problem
@@ -202,7 +208,7 @@ func (s *server) teamsCondition() composite.Condition {
 			return composite.Waiting(ct, messageRemoving)
 		}
 	}
-	if !ready || !s.resources[resourceBootstrap].Ready || !s.applied[resourceConfig] {
+	if !ready {
 		return composite.Waiting(ct, "Waiting until the server has all teams with their settings.")
 	}
 	return composite.Available(ct)

@@ -27,7 +27,7 @@ func composeTerdutTeam(c *composer) (*composite.Composition, error) {
 		return nil, err
 	}
 	defaultTeam(&spec.TeamSettings, c.subject.Name)
-	// A TerdutServer labels its TerdutTeams. Users select Teams by the same labels.
+	// Pass the labels of a TerdutServer on to the Team, so that users can select it by them.
 	c.labels = map[string]any{}
 	for _, l := range []string{labelName, labelInstance} {
 		if v := c.subject.Labels[l]; v != "" {
@@ -101,19 +101,20 @@ var transientReasons = []xpv2.ConditionReason{
 	xpv2.ReasonCreating, xpv2.ReasonDeleting, oncallv1alpha1.ReasonWaitingForTeam, oncallv1alpha1.ReasonConfigNotReady, v1alpha1.ReasonWaiting, "",
 }
 
-// problem returns the first condition of managed resources and TerdutTeams that is not True for a
-// reason that a user may have to resolve. It returns nil if there is none.
+// problem returns a condition for the first of the composed resources that is not Ready or not
+// Synced, or nil. It skips transient reasons, and resources that do not have the desired spec yet.
 func (c *composer) problem(conditionType string, resources ...string) *composite.Condition {
 	for _, resource := range resources {
 		o := c.observed[resource]
-		if o == nil || !c.applied[resource] || c.resources[resource].Ready {
+		if !c.applied[resource] || c.resources[resource].Ready {
 			continue
 		}
 		title, readyType := fmt.Sprintf("%s %q", o.Kind, o.Metadata.Name), xpv2.TypeReady
 		if o.Kind == v1alpha1.TerdutTeamGroupVersionKind.Kind {
 			readyType = v1alpha1.TypeTeamReady // Crossplane sets Ready without a reason.
 		}
-		if ready, ok := o.conditions().Get(readyType); ok && ready.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, ready.Reason) {
+		ready, ok := o.conditions().Get(readyType)
+		if ok && ready.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, ready.Reason) {
 			return &composite.Condition{Type: conditionType, Status: ready.Status, Reason: string(ready.Reason), Message: title + ": " + ready.Message}
 		}
 		if synced, ok := o.conditions().Get(xpv2.TypeSynced); ok && synced.Status != corev1.ConditionTrue {

@@ -16,6 +16,10 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
+// This file composes the Deployment, the Service and the HTTPRoute of a TerdutServer, and reads
+// their status. s.compose creates a resource only if its argument canCreate is true, and calls its
+// last argument to find out whether the resource is ready.
+
 // Environment variables for the database.
 const (
 	envDSN      = "TERDUT_DATABASE_DSN"
@@ -43,7 +47,8 @@ const (
 
 // composeWorkload composes the Deployment and the Service.
 func (s *server) composeWorkload() {
-	canCreate := s.database.ready && s.credential.permitsStart() && s.namesFree()
+	waitsForPassword := s.credential.secret != "" && (!s.credential.checked || s.credential.missing())
+	canCreate := s.database.ready && !waitsForPassword && s.namesFree()
 	s.composeDeployment(canCreate)
 	s.compose(resourceService, desired{name: s.serviceName(), owners: s.bootstrapOwner(), spec: map[string]any{
 		"type":     "ClusterIP",
@@ -66,21 +71,23 @@ func (s *server) composeRoute() {
 	if section != "" {
 		parent["sectionName"] = section
 	}
-	s.compose(resourceRoute, desired{name: s.generatedName(resourceRoute, s.subject.Name), spec: map[string]any{
+	spec := map[string]any{
 		"parentRefs": []any{parent},
 		"hostnames":  []any{n.Hostname},
 		"rules": []any{map[string]any{"backendRefs": []any{
 			map[string]any{"kind": kinds[resourceService].Kind, "name": s.serviceName(), "port": n.ServicePort},
 		}}},
-	}}, s.resources[resourceBootstrap].Ready, func(o *object) bool {
+	}
+	canCreate := s.resources[resourceBootstrap].Ready
+	s.compose(resourceRoute, desired{name: s.generatedName(resourceRoute, s.subject.Name), spec: spec}, canCreate, func(o *object) bool {
 		accepted, _ := routeStatus(o)
 		return accepted
 	})
 }
 
-// bootstrapOwner returns an owner reference to the Bootstrap. Kubernetes deletes an object when its
-// last owner is gone. So when the TerdutServer is deleted, the server runs until its teams and the
-// provider's account are deleted on it. Functions do not run during deletion.
+// bootstrapOwner returns the Bootstrap as a second owner of the workload. Kubernetes deletes an
+// object only when its last owner is gone. So after the TerdutServer is deleted, the server runs
+// until the provider has deleted its teams and its account there.
 func (s *server) bootstrapOwner() []any {
 	b := s.observed[resourceBootstrap]
 	if b == nil || b.Metadata.UID == "" {
