@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// These are the handlers of users, service accounts and API keys. A call has the server's state,
+// c.account is the account in the path, and c.variant selects the form of responses.
+
 // An issuedKey is a new key. The server shows it only once.
 type issuedKey struct {
 	ID  int64  `json:"id"`

@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// These are the handlers of a team's integrations and of their webhooks. A call has the server's
+// state, and c.team is the team in the path.
+
 func (c *call) teamOwnsIntegration(v Integration) bool { return v.TeamID == c.team.ID }
 
 func (c *call) isIntegrationInPath(v Integration) bool {

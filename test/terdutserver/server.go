@@ -9,7 +9,6 @@ package terdutserver
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -137,14 +136,4 @@ func (s *Server) AddUser(ctx context.Context, username, email string) (id int64,
 func (s *Server) AddAdmin(ctx context.Context, username string) (key string, err error) {
 	err = s.Edit(ctx, func(st *State) { key = st.issue(Key{UserID: st.addUser(username, username+"@terdut.example").ID}).Key })
 	return key, err
-}
-
-// ServeState responds with a Snapshot, for tests in another process. It needs no key.
-func (s *Server) ServeState(w http.ResponseWriter, r *http.Request) {
-	st, err := s.Snapshot(r.Context())
-	if err != nil {
-		w.WriteHeader(http.StatusServiceUnavailable)
-		return
-	}
-	_ = json.NewEncoder(w).Encode(st) // The client can have disconnected.
 }

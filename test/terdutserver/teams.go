@@ -1,13 +1,18 @@
 package terdutserver
 
 import (
+	"cmp"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strings"
+	"time"
 )
 
-// These are the handlers of /api/teams. A call has a copy of the server's state, and c.team is the
-// team in the path. An error response discards the copy, so a handler can change it before validating.
+// These are the handlers of /api/teams: teams, their escalation policies and their dead man's
+// switches. A call has a copy of the server's state, and c.team is the team in the path. An error
+// response discards the copy, so a handler can change it before validating.
 
 func listTeams(c *call) response { return search(c, c.Teams, func(t Team) string { return t.Name }) }
 
@@ -59,4 +64,103 @@ func deleteTeam(c *call) response {
 	c.Integrations = slices.DeleteFunc(c.Integrations, c.teamOwnsIntegration)
 	c.Teams = slices.DeleteFunc(c.Teams, func(t Team) bool { return t.ID == id })
 	return noContent
+}
+
+func getPolicy(c *call) response {
+	p := c.Policies[c.team.ID]
+	empty := len(p.Levels) == 0
+	if empty && c.variant.NoEmptyPolicy {
+		return notFound
+	}
+	if empty && c.variant.NoEmptyLevels {
+		return ok(object{"repeat_count": p.RepeatCount, "fallback_topic": p.FallbackTopic})
+	}
+	if empty {
+		p.Levels = []Level{} // An empty list is [] and not null.
+	} else if c.modes.Shuffle {
+		shuffle(rand.Uint64(), p.Levels)
+		for _, l := range p.Levels {
+			shuffle(rand.Uint64(), l.Targets)
+		}
+	}
+	return ok(p)
+}
+
+func setPolicy(c *call) response {
+	var p Policy
+	if !c.decode(&p) || p.RepeatCount < 0 {
+		return invalid("repeat_count must not be negative")
+	}
+	for i := range p.Levels {
+		l := &p.Levels[i]
+		l.Position = i + 1
+		if !normalizeTimeout(&l.Timeout) {
+			return invalid("timeout must be a positive number of whole seconds")
+		}
+		for _, t := range l.Targets {
+			if t != (Target{Kind: "oncall"}) && (t.Kind != "user" || c.userByID(t.UserID) == nil) {
+				return invalid("a target must be oncall or an existing user")
+			}
+		}
+	}
+	c.Policies[c.team.ID] = p
+	return ok(p)
+}
+
+// normalizeTimeout converts a timeout to the notation of the server, and reports whether it is
+// valid.
+func normalizeTimeout(timeout *string) bool {
+	d, err := time.ParseDuration(*timeout)
+	*timeout = d.String()
+	return err == nil && d > 0 && d%time.Second == 0
+}
+
+func (c *call) teamOwnsSwitch(v Switch) bool { return v.TeamID == c.team.ID }
+func (c *call) isSwitchInPath(v Switch) bool { return c.teamOwnsSwitch(v) && v.ID == c.id("id") }
+
+func listSwitches(c *call) response { return paginate(c, filter(c.Switches, c.teamOwnsSwitch)) }
+
+func createSwitch(c *call) response {
+	c.Switches = append(c.Switches, Switch{ID: c.nextID("switch")})
+	return c.setSwitch(&c.Switches[len(c.Switches)-1], http.StatusCreated)
+}
+
+func updateSwitch(c *call) response {
+	if v := firstMatch(c.Switches, c.isSwitchInPath); v != nil {
+		return c.setSwitch(v, http.StatusOK)
+	}
+	return notFound
+}
+
+func deleteSwitch(c *call) response { return serveDelete(&c.Switches, c.isSwitchInPath) }
+
+// setSwitch replaces all settings of a switch with those in the request.
+func (c *call) setSwitch(v *Switch, status int) response {
+	var in Switch
+	if !c.decode(&in) || !normalizeTimeout(&in.Timeout) {
+		return invalid("timeout must be a positive number of whole seconds")
+	}
+	canonical, valid := canonicalMatcher(in.Matcher)
+	if !valid {
+		return invalid("matcher must be a list of label=value")
+	}
+	if c.modes.FoldMatchers {
+		in.Matcher = canonical
+	}
+	in.ID, in.TeamID, in.Name = v.ID, c.team.ID, cmp.Or(c.normalizeName(in.Name), canonical)
+	*v = in
+	return response{status: status, body: v}
+}
+
+// canonicalMatcher returns a matcher with sorted labels and without spaces. It returns false if the
+// matcher is invalid.
+func canonicalMatcher(m string) (string, bool) {
+	parts := strings.Split(strings.Join(strings.Fields(m), ""), ",")
+	for _, p := range parts {
+		if label, _, ok := strings.Cut(p, "="); !ok || strings.TrimRight(label, "!") == "" {
+			return "", false
+		}
+	}
+	slices.Sort(parts)
+	return strings.Join(parts, ","), true
 }

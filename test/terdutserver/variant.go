@@ -21,7 +21,7 @@ type Variant struct {
 	StrictTeamKeys bool
 	// KeyNames requires a name for each key.
 	KeyNames bool
-	// Keys is how new keys are returned.
+	// Keys is the form of responses with a new API key.
 	Keys KeyForm
 	// ObjectLookup returns an object for a lookup by name, or a 404.
 	ObjectLookup bool

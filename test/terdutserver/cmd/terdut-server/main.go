@@ -14,6 +14,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net"
@@ -54,7 +55,15 @@ func run() error {
 		if err != nil {
 			return fmt.Errorf("cannot listen on %q: %w", addr, err)
 		}
-		c := &http.Server{Handler: http.HandlerFunc(s.ServeState), ReadHeaderTimeout: 10 * time.Second}
+		serveState := func(w http.ResponseWriter, r *http.Request) {
+			state, err := s.Snapshot(r.Context())
+			if err != nil {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			_ = json.NewEncoder(w).Encode(state) // The client can have disconnected.
+		}
+		c := &http.Server{Handler: http.HandlerFunc(serveState), ReadHeaderTimeout: 10 * time.Second}
 		defer c.Close()
 		go func() { _ = c.Serve(l) }()
 	}
