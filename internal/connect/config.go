@@ -18,12 +18,13 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
-// ReasonConfigNotReady means that the provider config is missing or incomplete, or the Secret that
-// it refers to.
+// This file finds the provider config of a managed resource of any API group, and classifies the
+// errors of that lookup.
+
+// ReasonConfigNotReady means that the provider config or one of its Secrets is missing or incomplete.
 const ReasonConfigNotReady xpv2.ConditionReason = "ConfigNotReady"
 
 // Kinds of provider configs, the same in each API group.
@@ -31,21 +32,6 @@ const (
 	KindProviderConfig        = "ProviderConfig"
 	KindClusterProviderConfig = "ClusterProviderConfig"
 )
-
-// AdoptionEntry returns an adoption as an item for spec.adoptions of a provider config, ready to
-// paste.
-func AdoptionEntry(adoption any) string {
-	b, _ := json.Marshal(adoption) //nolint:errchkjson // Strings and a boolean.
-	return "`- " + string(b) + "`"
-}
-
-// ConfigKey returns the key of a provider config in IndexConfig.
-func ConfigKey(kind, namespace, name string) string {
-	if kind == KindClusterProviderConfig {
-		namespace = ""
-	}
-	return strings.Join([]string{kind, namespace, name}, "/")
-}
 
 // ConfigRef returns the kind and name of the provider config that a managed resource refers to. It
 // returns false if there is no reference.
@@ -70,20 +56,8 @@ func ConfigRef(o client.Object) (kind string, name types.NamespacedName, ok bool
 	return ref.Kind, name, true
 }
 
-// ConfigKeyOf is the index function for IndexConfig.
-func ConfigKeyOf(o client.Object) []string {
-	kind, n, ok := ConfigRef(o)
-	if !ok {
-		return nil
-	}
-	return []string{ConfigKey(kind, n.Namespace, n.Name)}
-}
-
-// IndexConfig is the index of managed resources by provider config.
-const IndexConfig = "spec.providerConfigRef"
-
-// getConfig reads the provider config of a managed resource into the object of its kind, and returns
-// that object. If the reference does not resolve, the error has the reason notFound.
+// getConfig reads the provider config of a managed resource into the empty object namespaced or
+// cluster, and returns that object. If there is no such config, the error has the reason notFound.
 func getConfig(
 	ctx context.Context, kube client.Reader, mg resource.ModernManaged, namespaced, cluster resource.ProviderConfig, notFound xpv2.ConditionReason,
 ) (resource.ProviderConfig, error) {
@@ -102,7 +76,8 @@ func getConfig(
 		return nil, fmt.Errorf("cannot get %s %q: %w", kind, name.Name, err)
 	}
 	// A provider config that is being deleted keeps its users, but accepts no new ones.
-	if at := pc.GetDeletionTimestamp(); at != nil && !meta.WasDeleted(mg) && mg.GetCreationTimestamp().After(at.Time) {
+	isNewUser := meta.WasDeleted(pc) && mg.GetCreationTimestamp().After(pc.GetDeletionTimestamp().Time)
+	if isNewUser && !meta.WasDeleted(mg) {
 		return pc, WithReason(fmt.Errorf("%s %q is being deleted: refer to another provider config", kind, name.Name), ReasonConfigNotReady)
 	}
 	return pc, nil
@@ -156,37 +131,29 @@ func trackUsage(ctx context.Context, t resource.ModernTracker, mg resource.Moder
 	}
 }
 
-// secretKey is a key of a Secret in a specific namespace.
-type secretKey struct {
-	types.NamespacedName
+// IndexConfig is the index of managed resources by provider config.
+const IndexConfig = "spec.providerConfigRef"
 
-	key string
+// ConfigKey returns the key of a provider config in IndexConfig.
+func ConfigKey(kind, namespace, name string) string {
+	if kind == KindClusterProviderConfig {
+		namespace = ""
+	}
+	return strings.Join([]string{kind, namespace, name}, "/")
 }
 
-func localKey(s *commonv1alpha1.LocalSecretKeySelector, namespace string) *secretKey {
-	if s == nil {
+// ConfigKeyOf is the index function for IndexConfig.
+func ConfigKeyOf(o client.Object) []string {
+	kind, n, ok := ConfigRef(o)
+	if !ok {
 		return nil
 	}
-	return &secretKey{NamespacedName: types.NamespacedName{Namespace: namespace, Name: s.Name}, key: s.Key}
+	return []string{ConfigKey(kind, n.Namespace, n.Name)}
 }
 
-func clusterKey(s *commonv1alpha1.SecretKeySelector) *secretKey {
-	if s == nil {
-		return nil
-	}
-	return localKey(&s.LocalSecretKeySelector, s.Namespace)
-}
-
-// ConfigVersion returns a string that changes with the spec of a provider config and with its
-// Secrets.
-func (s *Secrets) ConfigVersion(ctx context.Context, o client.Object, secrets ...types.NamespacedName) (string, error) {
-	v := []string{string(o.GetUID()), fmt.Sprint(o.GetGeneration())}
-	for _, n := range secrets {
-		sv, err := s.Version(ctx, n)
-		if err != nil {
-			return "", err
-		}
-		v = append(v, n.String(), sv)
-	}
-	return strings.Join(v, " "), nil
+// AdoptionEntry returns an item for spec.adoptions of a provider config, for a message. An
+// administrator pastes it there to hand an existing external resource over.
+func AdoptionEntry(adoption any) string {
+	b, _ := json.Marshal(adoption) //nolint:errchkjson // Strings and a boolean.
+	return "`- " + string(b) + "`"
 }

@@ -1,6 +1,7 @@
 package connect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
 // Allows reports whether a provider config can be used in a namespace. The reader only needs access
@@ -31,7 +33,27 @@ func Allows(ctx context.Context, kube client.Reader, a commonv1alpha1.AllowedNam
 	return s.Matches(labels.Set(ns.GetLabels())), nil
 }
 
-// NamespaceCreationTime returns when a namespace was created. Retained resources that are older belong to a
+// CheckAllowedTeams returns an error with the reason RefNotPermitted if Teams of a namespace cannot
+// use the provider config of an on-call server. The config's own namespace is always allowed.
+func CheckAllowedTeams(ctx context.Context, kube client.Reader, pc client.Object, namespace string) error {
+	var allowed commonv1alpha1.AllowedNamespaces
+	switch p := pc.(type) {
+	case *oncallv1alpha1.ProviderConfig:
+		if p.GetNamespace() == namespace {
+			return nil
+		}
+		n := p.Spec.AllowedTeams.Namespaces
+		allowed = commonv1alpha1.AllowedNamespaces{From: cmp.Or(n.From, oncallv1alpha1.NamespacesNone), Selector: n.Selector}
+	case *oncallv1alpha1.ClusterProviderConfig:
+		allowed = p.Spec.AllowedTeams.Namespaces
+	}
+	if ok, err := Allows(ctx, kube, allowed, namespace); ok || err != nil {
+		return err
+	}
+	return WithReason(fmt.Errorf("allowedTeams of the config %q does not allow namespace %q", pc.GetName(), namespace), oncallv1alpha1.ReasonRefNotPermitted)
+}
+
+// NamespaceCreationTime returns when a namespace was created. Older external resources belong to a
 // deleted namespace with the same name. The reader must not be a cache, which can be outdated.
 func NamespaceCreationTime(ctx context.Context, live client.Reader, namespace string) (time.Time, error) {
 	ns, err := Namespace(ctx, live, namespace)

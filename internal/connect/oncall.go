@@ -18,8 +18,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 )
 
-// Oncall connects to on-call servers through provider configs. If a provider config has a
-// bootstrapRef, the endpoint, the CA bundle and the API key come from the Bootstrap's credential.
+// Oncall connects to on-call servers through provider configs. A config either has an endpoint and
+// a Secret with an API key, or refers to a Bootstrap: the managed resource that gets a new server's
+// first key. The provider stores that key and its endpoint in a Secret, called a credential.
 type Oncall struct {
 	kube        client.Reader
 	secrets     *Secrets
@@ -60,29 +61,39 @@ func (s *Server) Deleting() bool {
 	return meta.WasDeleted(s.Config) || (s.Bootstrap != nil && meta.WasDeleted(s.Bootstrap))
 }
 
-// ConfigOf returns the provider config of a Team, without checking that the Team can use it. If it
-// does not exist, IsMissingServer is true for the error.
-func (o *Oncall) ConfigOf(ctx context.Context, t *v1alpha1.Team) (resource.ProviderConfig, error) {
+// Connect returns the server of a Team's provider config. If the config does not exist,
+// IsMissingServer is true for the error.
+func (o *Oncall) Connect(ctx context.Context, t *v1alpha1.Team) (*Server, error) {
 	if t.Spec.ForProvider.ServerRef == nil {
 		// A ProviderConfigUsage can only refer to providerConfigRef.
 		trackUsage(ctx, o.usage, t)
 	}
-	return getConfig(ctx, o.kube, t, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}, v1alpha1.ReasonServerNotFound)
+	pc, err := getConfig(ctx, o.kube, t, &v1alpha1.ProviderConfig{}, &v1alpha1.ClusterProviderConfig{}, v1alpha1.ReasonServerNotFound)
+	if err != nil {
+		return nil, err
+	}
+	// A Team that is not allowed any more can still delete what it has created.
+	if !meta.WasDeleted(t) {
+		if err := CheckAllowedTeams(ctx, o.kube, pc, t.Namespace); err != nil {
+			return nil, err
+		}
+	}
+	return o.Server(ctx, pc)
 }
 
 // Server returns the server of a provider config. If the server is not available yet, the error has
 // the reason ConfigNotReady, and the Server has the known fields.
 func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Server, error) {
 	s := &Server{Config: pc}
-	var key *secretKey
+	key := apiKeyRef(pc)
 	switch c := pc.(type) {
 	case *v1alpha1.ProviderConfig:
 		if c.Spec.BootstrapRef != nil {
 			return s, o.fromBootstrap(ctx, s, c)
 		}
-		s.Endpoint, s.CABundle, key = ptr.Deref(c.Spec.Endpoint, ""), ptr.Deref(c.Spec.CABundle, ""), localKey(c.Spec.SecretRef, c.Namespace)
+		s.Endpoint, s.CABundle = ptr.Deref(c.Spec.Endpoint, ""), ptr.Deref(c.Spec.CABundle, "")
 	case *v1alpha1.ClusterProviderConfig:
-		s.Endpoint, s.CABundle, key = c.Spec.Endpoint, ptr.Deref(c.Spec.CABundle, ""), clusterKey(&c.Spec.SecretRef)
+		s.Endpoint, s.CABundle = c.Spec.Endpoint, ptr.Deref(c.Spec.CABundle, "")
 	}
 	if s.Endpoint == "" || key == nil {
 		return s, WithReason(fmt.Errorf("the provider config needs a bootstrapRef, or endpoint and secretRef"), v1alpha1.ReasonConfigNotReady)
@@ -110,7 +121,7 @@ func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *sec
 	return terdut.Secret(v), nil
 }
 
-// fromBootstrap fills s from the config's Bootstrap, the object that gets a server's first API key.
+// fromBootstrap fills s from the config's Bootstrap and its credential.
 func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.ProviderConfig) error {
 	n := types.NamespacedName{Namespace: c.Namespace, Name: c.Spec.BootstrapRef.Name}
 	b := &v1alpha1.Bootstrap{}
@@ -144,8 +155,8 @@ func (o *Oncall) setClient(s *Server, token terdut.Secret) error {
 	return nil
 }
 
-// ServerOf returns the server of a credential whose provider config no longer exists. It uses the
-// stored or retained API key of the Bootstrap, and returns nil if there is none.
+// ServerOf returns the server of a Team's credential, for a deletion without the provider config.
+// It uses the Bootstrap's API key, even if the Bootstrap is deleted. It returns nil without a key.
 func (o *Oncall) ServerOf(ctx context.Context, c *credential.Credential) (*Server, error) {
 	if c.InstanceKeyOwner.Kind == "" {
 		return nil, nil
@@ -168,17 +179,18 @@ func (o *Oncall) ServerOf(ctx context.Context, c *credential.Credential) (*Serve
 
 // Secrets returns the Secrets that a provider config refers to.
 func (o *Oncall) Secrets(pc resource.ProviderConfig) []types.NamespacedName {
-	var key *secretKey
-	switch c := pc.(type) {
-	case *v1alpha1.ProviderConfig:
-		key = localKey(c.Spec.SecretRef, c.Namespace)
-	case *v1alpha1.ClusterProviderConfig:
-		key = clusterKey(&c.Spec.SecretRef)
+	if key := apiKeyRef(pc); key != nil {
+		return []types.NamespacedName{key.NamespacedName}
 	}
-	if key == nil {
-		return nil
+	return nil
+}
+
+// apiKeyRef returns the secretRef of a provider config, or nil.
+func apiKeyRef(pc resource.ProviderConfig) *secretKey {
+	if c, ok := pc.(*v1alpha1.ProviderConfig); ok {
+		return localKey(c.Spec.SecretRef, c.Namespace)
 	}
-	return []types.NamespacedName{key.NamespacedName}
+	return clusterKey(&pc.(*v1alpha1.ClusterProviderConfig).Spec.SecretRef)
 }
 
 // Forget deletes the key of a deleted provider config.

@@ -136,18 +136,10 @@ func TestServerSecretGone(t *testing.T) {
 // TestTerdutShares verifies that all API keys of a server share its connections.
 func TestTerdutShares(t *testing.T) {
 	x := NewTerdut()
-	c := credential.New(credential.Owner{Kind: v1alpha1.TeamKind, Namespace: "shop", Name: "platform", UID: "one"})
-	if _, err := x.For(c); ReasonOf(err, "") != v1alpha1.ReasonConfigNotReady {
-		t.Errorf("without a key: %v", err)
-	}
-	c.Endpoint, c.Token = "http://terdut/", "one"
 	for _, token := range []terdut.Secret{"one", "two"} {
-		if cl, err := x.Client(c.Endpoint, "", token); err != nil || cl.Endpoint() != "http://terdut" {
+		if cl, err := x.Client("http://terdut/", "", token); err != nil || cl.Endpoint() != "http://terdut" {
 			t.Errorf("a key: %v", err)
 		}
-	}
-	if cl, err := x.For(c); err != nil || cl.Endpoint() != "http://terdut" {
-		t.Errorf("with a key: %v", err)
 	}
 	if len(x.clients) != 1 {
 		t.Errorf("got %d clients for one server, want 1", len(x.clients))

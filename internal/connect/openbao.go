@@ -111,9 +111,7 @@ func (b *OpenBao) Connect(ctx context.Context, mg resource.ModernManaged) (*Open
 	}
 	c := OpenBaoConfigOf(o)
 	cl, err := b.Client(ctx, c)
-	if err != nil && meta.WasDeleted(mg) {
-		// In a namespace that is being deleted, the Secret can be deleted before the managed
-		// resource, which still needs the client.
+	if err != nil && meta.WasDeleted(mg) { // The Secret of the config may be deleted already.
 		if known, ok := b.pool.lastClient(c.Object.GetUID()); ok {
 			return c, known, nil
 		}

@@ -65,7 +65,8 @@ func (c *PostgresConfig) VerifyInterval(def time.Duration) time.Duration {
 // Consumer returns the address for applications, given the CA bundle of the provider. By default it
 // is the address that the provider uses.
 func (c *PostgresConfig) Consumer(caBundle string) v1alpha1.ConsumerObservation {
-	s, to := c.Server, ptr.Deref(c.Server.Consumer, v1alpha1.ConsumerEndpoint{})
+	s := c.Server
+	to := ptr.Deref(s.Consumer, v1alpha1.ConsumerEndpoint{})
 	if to.Host == nil && to.HostAddr == nil {
 		to.HostAddr = s.HostAddr
 	}
@@ -131,9 +132,7 @@ func (p *Postgres) Connect(ctx context.Context, mg resource.ModernManaged) (*Pos
 	}
 	c := PostgresConfigOf(o)
 	i, err := p.Instance(ctx, c)
-	if err != nil && meta.WasDeleted(mg) {
-		// In a namespace that is being deleted, the Secret can be deleted before the managed
-		// resource, which still needs the client.
+	if err != nil && meta.WasDeleted(mg) { // The Secret of the config may be deleted already.
 		if known, ok := p.pool.lastClient(c.Object.GetUID()); ok {
 			return c, known, nil
 		}
@@ -180,17 +179,16 @@ func (p *Postgres) CABundle(ctx context.Context, c *PostgresConfig) (string, err
 func (p *Postgres) config(ctx context.Context, c *PostgresConfig) (postgresql.Config, error) {
 	s := c.Server
 	cfg := postgresql.Config{
-		Host: s.Host, Port: int(s.Port), Database: s.Database, RegistryDatabase: s.RegistryDatabase,
+		Host: s.Host, HostAddr: ptr.Deref(s.HostAddr, ""), Port: int(s.Port), Database: s.Database, RegistryDatabase: s.RegistryDatabase,
 		SSLMode: string(s.SSLMode), PlaintextPasswords: s.PlaintextPasswords, MaxConnections: int(s.MaxConnections),
 		UID: string(c.Object.GetUID()), Heartbeat: c.Heartbeat,
 	}
+	// After a restore of the cluster, an administrator lets the copy take over the server with an
+	// adoption that has a timestamp. The newest one counts.
 	for _, value := range commonv1alpha1.Adopted(s.Adoptions, commonv1alpha1.AdoptionFromOriginal) {
 		if t, err := time.Parse(time.RFC3339, value); err == nil && t.After(cfg.TakeOver) {
 			cfg.TakeOver = t
 		}
-	}
-	if s.HostAddr != nil {
-		cfg.HostAddr = *s.HostAddr
 	}
 	login, _, err := p.secrets.Credentials(ctx, c.credentials, c.keys.UsernameKey, c.keys.PasswordKey)
 	if err != nil {
@@ -203,7 +201,8 @@ func (p *Postgres) config(ctx context.Context, c *PostgresConfig) (postgresql.Co
 		return cfg, err
 	}
 	cfg.CABundle = []byte(ca)
-	if to := c.Consumer(ca); s.Consumer != nil && !s.Consumer.SkipLoginCheck {
+	if s.Consumer != nil && !s.Consumer.SkipLoginCheck {
+		to := c.Consumer(ca) // The provider verifies logins at the address that applications use.
 		cfg.Endpoint = &postgresql.Endpoint{Host: to.Host, HostAddr: to.HostAddr, Port: int(to.Port), CABundle: []byte(to.CABundle)}
 	}
 	if c.clientCert != nil {

@@ -8,8 +8,8 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-// A ReasonError is an error with a reason for a condition.
-type ReasonError struct {
+// A reasonError is an error with a reason for a condition.
+type reasonError struct {
 	reason xpv2.ConditionReason
 	err    error
 }
@@ -19,18 +19,15 @@ func WithReason(err error, r xpv2.ConditionReason) error {
 	if err == nil {
 		return nil
 	}
-	return &ReasonError{reason: r, err: err}
+	return &reasonError{reason: r, err: err}
 }
 
-// Error implements error.
-func (e *ReasonError) Error() string { return e.err.Error() }
-
-// Unwrap returns the original error.
-func (e *ReasonError) Unwrap() error { return e.err }
+func (e *reasonError) Error() string { return e.err.Error() }
+func (e *reasonError) Unwrap() error { return e.err }
 
 // ReasonOf returns the reason of an error, or the default if it has none.
 func ReasonOf(err error, def xpv2.ConditionReason) xpv2.ConditionReason {
-	if e, ok := errors.AsType[*ReasonError](err); ok {
+	if e, ok := errors.AsType[*reasonError](err); ok {
 		return e.reason
 	}
 	return def

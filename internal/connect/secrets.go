@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 )
 
 // Secrets reads Secrets. Metadata comes from a cache. Data always comes from the API server and is
@@ -92,7 +94,8 @@ func (s *Secrets) Read(ctx context.Context, n types.NamespacedName, keys ...stri
 func (s *Secrets) Credentials(ctx context.Context, n types.NamespacedName, keys ...string) (values []string, ver string, err error) {
 	values, ver, err = s.Read(ctx, n, keys...)
 	for i := range values {
-		if values[i] = strings.TrimRight(values[i], "\r\n"); values[i] == "" {
+		values[i] = strings.TrimRight(values[i], "\r\n")
+		if values[i] == "" {
 			return nil, "", &MissingSecretError{Secret: n, Key: keys[i]}
 		}
 	}
@@ -130,4 +133,39 @@ func (s *Secrets) caBundle(ctx context.Context, inline *string, ref *secretKey) 
 		return "", err
 	}
 	return v[0], nil
+}
+
+// secretKey is a key of a Secret in a specific namespace.
+type secretKey struct {
+	types.NamespacedName
+
+	key string
+}
+
+func localKey(s *commonv1alpha1.LocalSecretKeySelector, namespace string) *secretKey {
+	if s == nil {
+		return nil
+	}
+	return &secretKey{NamespacedName: types.NamespacedName{Namespace: namespace, Name: s.Name}, key: s.Key}
+}
+
+func clusterKey(s *commonv1alpha1.SecretKeySelector) *secretKey {
+	if s == nil {
+		return nil
+	}
+	return localKey(&s.LocalSecretKeySelector, s.Namespace)
+}
+
+// ConfigVersion returns a string that changes with the spec of a provider config and with its
+// Secrets.
+func (s *Secrets) ConfigVersion(ctx context.Context, o client.Object, secrets ...types.NamespacedName) (string, error) {
+	v := []string{string(o.GetUID()), fmt.Sprint(o.GetGeneration())}
+	for _, n := range secrets {
+		sv, err := s.Version(ctx, n)
+		if err != nil {
+			return "", err
+		}
+		v = append(v, n.String(), sv)
+	}
+	return strings.Join(v, " "), nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
-	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 )
 
 // idleTimeout is how long an unused client is kept.
@@ -35,14 +34,6 @@ type terdutClient struct {
 
 // NewTerdut returns a Terdut.
 func NewTerdut() *Terdut { return &Terdut{clients: map[terdutServer]*terdutClient{}} }
-
-// For returns a client for a credential, which must be Complete.
-func (t *Terdut) For(c *credential.Credential) (*terdut.Client, error) {
-	if !c.Complete() {
-		return nil, WithReason(fmt.Errorf("waiting for the API key"), ReasonConfigNotReady)
-	}
-	return t.Client(c.Endpoint, c.CABundle, c.Token)
-}
 
 // Client returns a client for a server. The API key can be empty. It does not connect to the
 // server.

@@ -45,10 +45,11 @@ func newExternalServer(t *testing.T) *externalServer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	admin, err := terdut.New(terdut.Config{Endpoint: srv.URL(), Token: terdut.Secret(key)})
+	admin, err := terdut.New(terdut.Config{Endpoint: srv.URL()})
 	if err != nil {
 		t.Fatal(err)
 	}
+	admin = admin.WithToken(terdut.Secret(key))
 	a, err := admin.CreateServiceAccount(t.Context(), "provider", terdut.ScopeInstance, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -76,9 +76,6 @@ func TestEndpoint(t *testing.T) {
 			t.Errorf("%q is accepted", bad)
 		}
 	}
-	if _, err := terdut.New(terdut.Config{Endpoint: "http://h", Token: sentinel + "\n"}); err == nil || strings.Contains(err.Error(), string(sentinel)) {
-		t.Errorf("a token with a line break: %v", err)
-	}
 	if _, err := terdut.New(terdut.Config{Endpoint: "http://h", CABundle: []byte("no certificate")}); err == nil {
 		t.Error("a CA bundle without a certificate is accepted")
 	}
@@ -88,7 +85,7 @@ func TestEndpoint(t *testing.T) {
 func TestSecretsDoNotPrint(t *testing.T) {
 	c := newClient(t, "http://h", sentinel)
 	for _, v := range []any{
-		sentinel, terdut.APIKey{Key: sentinel}, &terdut.NewIntegration{Key: sentinel, URL: sentinel}, terdut.Config{Token: sentinel}, c, *c,
+		sentinel, terdut.APIKey{Key: sentinel}, &terdut.NewIntegration{Key: sentinel, URL: sentinel}, c, *c,
 	} {
 		for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%x"} {
 			if s := fmt.Sprintf(verb, v); strings.Contains(s, string(sentinel[:8])) || strings.Contains(s, fmt.Sprintf("%x", string(sentinel[:8]))) {

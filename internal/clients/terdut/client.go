@@ -44,8 +44,6 @@ type Config struct {
 	// Endpoint is the http or https URL of the server, with an optional path prefix. A trailing
 	// slash and /api are ignored.
 	Endpoint string
-	// Token is the API key. Healthy and Bootstrap do not need it.
-	Token Secret
 	// CABundle has the trusted CA certificates in PEM format. Default: those of the system.
 	CABundle []byte
 
@@ -64,15 +62,12 @@ type Client struct {
 	timeout time.Duration
 }
 
-// New returns a client. It does not connect to the server. Errors do not contain values of the
-// Config.
+// New returns a client without a key: see WithToken. It does not connect to the server. Errors do
+// not contain values of the Config.
 func New(c Config) (*Client, error) {
 	u, err := url.Parse(c.Endpoint)
 	if err != nil || !isValidEndpoint(u) {
 		return nil, errors.New("endpoint must be an http or https URL without user, query and fragment")
-	}
-	if strings.ContainsFunc(string(c.Token), func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return nil, errors.New("token must be printable ASCII without spaces")
 	}
 	defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
 	base := &url.URL{Scheme: u.Scheme, Host: strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(u.Host), ":"), defaultPort)}
@@ -97,8 +92,7 @@ func New(c Config) (*Client, error) {
 		t.TLSClientConfig.RootCAs = pool
 	}
 	cl := &Client{
-		base:  base,
-		token: string(c.Token),
+		base: base,
 		http: &http.Client{
 			Transport:     t,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

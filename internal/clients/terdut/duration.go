@@ -1,6 +1,7 @@
 package terdut
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,14 +35,11 @@ func decodeTimeout(b []byte) (Duration, error) {
 		Timeout *Duration `json:"timeout"`
 		Seconds *Duration `json:"timeout_seconds"`
 	}
-	err := json.Unmarshal(b, &t)
-	switch {
-	case err != nil:
+	if err := json.Unmarshal(b, &t); err != nil {
 		return 0, err
-	case t.Timeout != nil:
-		return *t.Timeout, nil
-	case t.Seconds != nil:
-		return *t.Seconds, nil
+	}
+	if timeout := cmp.Or(t.Timeout, t.Seconds); timeout != nil {
+		return *timeout, nil
 	}
 	return 0, errors.New("the timeout is missing")
 }

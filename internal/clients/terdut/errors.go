@@ -73,8 +73,7 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // ReasonOf returns the reason of an Error, or an empty string for other errors.
 func ReasonOf(err error) Reason {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Reason
 	}
 	return ""
@@ -82,6 +81,14 @@ func ReasonOf(err error) Reason {
 
 // IsNotFound reports whether the API says that the requested object does not exist.
 func IsNotFound(err error) bool { return ReasonOf(err) == ReasonNotFound }
+
+// IgnoreNotFound returns nil if IsNotFound is true for the error, and otherwise the error.
+func IgnoreNotFound(err error) error {
+	if IsNotFound(err) {
+		return nil
+	}
+	return err
+}
 
 // IsConflict reports whether a name is taken, or an object cannot be deleted because other objects
 // refer to it.
@@ -94,12 +101,10 @@ func IsForbidden(err error) bool { return ReasonOf(err) == ReasonForbidden }
 // IsUnauthorized reports whether the server does not accept the key.
 func IsUnauthorized(err error) bool { return ReasonOf(err) == ReasonUnauthorized }
 
-// IsUnavailable reports whether the response is missing or incomplete, or the server is not
-// available.
-func IsUnavailable(err error) bool { return ReasonOf(err) == ReasonUnavailable }
-
-// IsNotAPI reports whether the response is not from the API.
-func IsNotAPI(err error) bool { return ReasonOf(err) == ReasonNotAPI }
+// IsUnreachable reports whether there was no complete response from the API.
+func IsUnreachable(err error) bool {
+	return ReasonOf(err) == ReasonUnavailable || ReasonOf(err) == ReasonNotAPI
+}
 
 // IsUnsupported reports whether the server does not support an optional request.
 func IsUnsupported(err error) bool { return ReasonOf(err) == ReasonUnsupported }
@@ -121,28 +126,24 @@ func (r request) error(reason Reason, detail string) *Error {
 }
 
 // unreachable returns the error for a failure of the transport. It includes only known causes,
-// because other errors can quote the response.
+// because other errors can quote the response. It omits addresses that differ between attempts.
 func (r request) unreachable(err error) *Error {
 	e := r.error(ReasonUnavailable, "the server cannot be reached")
+	for _, known := range []error{context.Canceled, context.DeadlineExceeded, errTooLarge, http.ErrSchemeMismatch} {
+		if errors.Is(err, known) {
+			e.cause = known
+			return e
+		}
+	}
 	var op *net.OpError
 	var dns *net.DNSError
 	var cert *tls.CertificateVerificationError
 	switch {
-	case errors.Is(err, context.Canceled):
-		e.cause = context.Canceled
-	case errors.Is(err, context.DeadlineExceeded):
-		e.cause = context.DeadlineExceeded
-	case errors.Is(err, errTooLarge):
-		e.cause = errTooLarge
-	case errors.Is(err, http.ErrSchemeMismatch):
-		e.cause = http.ErrSchemeMismatch
 	case errors.As(err, &dns):
-		// The address of the resolver differs between attempts.
 		e.detail += fmt.Sprintf(": no address of %q", dns.Name)
 	case errors.As(err, &cert):
 		e.cause = cert
 	case errors.As(err, &op):
-		// The local port differs between attempts.
 		e.detail += ": " + op.Op + ": " + op.Err.Error()
 	}
 	return e

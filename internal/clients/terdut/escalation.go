@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -59,19 +60,12 @@ func (l *EscalationLevel) UnmarshalJSON(b []byte) (err error) {
 // (assumed).
 func (p *EscalationPolicy) UnmarshalJSON(b []byte) error {
 	type plain EscalationPolicy
-	if err := json.Unmarshal(b, (*plain)(p)); err != nil {
-		return err
-	}
-	var w struct {
-		Levels []struct {
-			Position *int `json:"position"`
-		} `json:"levels"`
-	}
-	if err := json.Unmarshal(b, &w); err != nil {
+	var positions struct{ Levels []struct{ Position *int } }
+	if err := errors.Join(json.Unmarshal(b, (*plain)(p)), json.Unmarshal(b, &positions)); err != nil {
 		return err
 	}
 	levels := map[int]EscalationLevel{}
-	for i, l := range w.Levels {
+	for i, l := range positions.Levels {
 		if l.Position != nil {
 			levels[*l.Position] = p.Levels[i]
 		}
@@ -116,7 +110,7 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 	if err := r.decode(resp, &fields); err != nil {
 		return nil, err
 	}
-	if fields.Levels == nil && c.verifyKey(ctx) != nil {
+	if fields.Levels == nil && c.Verify(ctx) != nil {
 		return nil, r.unexpected(resp, "the response has no levels") // The response may come from another API.
 	}
 	p := &EscalationPolicy{}

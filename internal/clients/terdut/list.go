@@ -25,8 +25,8 @@ type item interface{ id() int64 }
 // (RFC 8288) refers to the next page (assumed). Only the query of that link is used, so that a
 // server cannot redirect the key to another address.
 //
-// The timeout and the maximum size apply to all pages together. Otherwise, a server could send 4
-// GB.
+// The timeout and the maximum size apply to all pages together. Otherwise, a server could send
+// maxPages times the maximum size.
 func list[T item](ctx context.Context, c *Client, r request) ([]T, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
@@ -37,24 +37,19 @@ func list[T item](ctx context.Context, c *Client, r request) ([]T, error) {
 		if err != nil {
 			return nil, err
 		}
-		if size += len(resp.body); size > maxResponse {
+		size += len(resp.body)
+		if size > maxResponse {
 			return nil, r.unreachable(errTooLarge)
 		}
-		// Items are decoded one by one: an array of empty items is much larger in memory than in
-		// the response.
-		body := resp.body
-		if r.query.Has("name") && len(body) > 0 && body[0] == '{' {
-			body = slices.Concat([]byte("["), body, []byte("]")) // A search can return the object instead of a list.
-		}
-		page := json.NewDecoder(bytes.NewReader(body))
-		start, err := page.Token()
-		isArrayOrNull := start == json.Delim('[') || start == nil
-		if err != nil || !isArrayOrNull || !json.Valid(body) {
+		page, ok := openArray(r, resp.body)
+		if !ok {
 			return nil, r.unexpected(resp, "the response is not a list")
 		}
+		// Decode items one by one, so that a huge array of empty items cannot exhaust the memory.
 		for page.More() {
 			var v T
-			switch err := page.Decode(&v); {
+			err := page.Decode(&v)
+			switch {
 			case err != nil:
 				return nil, r.unexpected(resp, "an item of the list cannot be decoded") // The error may quote the response.
 			case v.id() <= 0:
@@ -75,6 +70,17 @@ func list[T item](ctx context.Context, c *Client, r request) ([]T, error) {
 		r.query = next
 	}
 	return nil, r.error(ReasonNotAPI, "the list is too long")
+}
+
+// openArray returns a decoder that is at the first item of a JSON array. null is an empty array.
+func openArray(r request, body []byte) (*json.Decoder, bool) {
+	if r.query.Has("name") && bytes.HasPrefix(body, []byte("{")) {
+		body = slices.Concat([]byte("["), body, []byte("]")) // A search can return the object instead of a list.
+	}
+	page := json.NewDecoder(bytes.NewReader(body))
+	start, err := page.Token()
+	isArrayOrNull := start == json.Delim('[') || start == nil
+	return page, err == nil && isArrayOrNull && json.Valid(body)
 }
 
 // nextPage returns the query of the next page, or nil.

@@ -61,7 +61,7 @@ func wants(t *testing.T, what string, err error, want terdut.Reason) {
 // newClient returns a client of an endpoint.
 func newClient(t *testing.T, endpoint string, token terdut.Secret, mods ...func(*terdut.Config)) *terdut.Client {
 	t.Helper()
-	cfg := terdut.Config{Endpoint: endpoint, Token: token, Timeout: 30 * time.Second}
+	cfg := terdut.Config{Endpoint: endpoint, Timeout: 30 * time.Second}
 	for _, m := range mods {
 		m(&cfg)
 	}
@@ -70,7 +70,7 @@ func newClient(t *testing.T, endpoint string, token terdut.Secret, mods ...func(
 		t.Fatalf("New(...): %v", err)
 	}
 	t.Cleanup(c.Close)
-	return c
+	return c.WithToken(token)
 }
 
 // A world is the stand-in with a team, and a client for each kind of key.
@@ -110,8 +110,8 @@ func bootstrap(t *testing.T, endpoint string) *world {
 	t.Helper()
 	w := &world{ctx: testContext(t)}
 	anonymous := newClient(t, endpoint, "")
-	b := must(anonymous.Bootstrap(w.ctx, "root", "root@terdut.example"))(t)
-	w.admin = anonymous.WithToken(b.Key.Key)
+	key := must(anonymous.Bootstrap(w.ctx, "root", "root@terdut.example"))(t)
+	w.admin = anonymous.WithToken(key)
 	w.account = must(w.admin.CreateServiceAccount(w.ctx, "provider-terdut", terdut.ScopeInstance, 0))(t)
 	w.instance = anonymous.WithToken(w.account.Key.Key)
 	w.id = must(w.instance.CreateTeam(w.ctx, "ops"))(t).ID

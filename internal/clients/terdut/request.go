@@ -15,6 +15,9 @@ import (
 	"sync/atomic"
 )
 
+// This file sends requests in three layers: exchange does the HTTP round trip, send turns a failure
+// status into an Error, and do also decodes the body.
+
 // A request to the server.
 type request struct {
 	operation string
@@ -84,10 +87,11 @@ func (c *Client) send(ctx context.Context, r request) (*response, error) {
 	// A 404 without an error of the API means that the route is missing, not the object.
 	unknownRoute := resp.status == http.StatusNotFound && e.Reason == ReasonNotAPI
 	unsupported := r.optional && (unknownRoute || resp.status == http.StatusMethodNotAllowed)
-	if unsupported || (e.Reason == ReasonNotFound && !r.anonymous) {
-		// The response may come from another server at this address. It is valid only if that
-		// server accepts the key.
-		if keyErr := c.verifyKey(ctx); keyErr != nil {
+	notFound := e.Reason == ReasonNotFound && !r.anonymous
+	if unsupported || notFound {
+		// Callers recreate or forget what is missing, and any other server at this address would
+		// also respond with 404. So trust the response only if the server accepts the key.
+		if keyErr, failed := errors.AsType[*Error](c.Verify(ctx)); failed {
 			keyErr.Operation, keyErr.Uncertain = r.operation, r.isWrite()
 			keyErr.detail = "the server reports that it does not exist, but the check of the key failed: " + keyErr.detail
 			return nil, keyErr
@@ -99,17 +103,9 @@ func (c *Client) send(ctx context.Context, r request) (*response, error) {
 	return nil, e
 }
 
-// Verify returns no error if the server accepts the key. Every key can list users.
+// Verify returns no error if the server accepts the key. It lists users, which every key can do.
 func (c *Client) Verify(ctx context.Context) error {
-	if e := c.verifyKey(ctx); e != nil {
-		return e
-	}
-	return nil
-}
-
-// verifyKey verifies the key with a request that every key is allowed to send.
-func (c *Client) verifyKey(ctx context.Context) *Error {
-	r := request{operation: "verify key", method: http.MethodGet, path: "/api/users"}
+	r := get("/api/users", "verify key")
 	resp, err := c.exchange(ctx, r)
 	if err != nil {
 		return err
@@ -128,7 +124,7 @@ func (c *Client) verifyKey(ctx context.Context) *Error {
 }
 
 // exchange does one HTTP round trip. Unlike send, it returns the response with any status.
-func (c *Client) exchange(ctx context.Context, r request) (*response, *Error) {
+func (c *Client) exchange(ctx context.Context, r request) (*response, error) {
 	var body io.Reader
 	if r.body != nil {
 		b, err := json.Marshal(r.body)
@@ -149,7 +145,7 @@ func (c *Client) exchange(ctx context.Context, r request) (*response, *Error) {
 	}
 	defer release()
 
-	// A write without a connection was not sent, so it is not uncertain.
+	// A failed write may have been carried out, unless it never got a connection.
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	u := c.base.JoinPath(r.path)

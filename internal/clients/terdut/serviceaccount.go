@@ -63,14 +63,14 @@ func (c *Client) CreateServiceAccount(ctx context.Context, name string, scope Sc
 	if err := c.do(ctx, r, &a); err != nil {
 		return nil, err
 	}
-	n := &NewServiceAccount{ServiceAccount: cmp.Or(a.Nested, a.ServiceAccount), Key: a.key(0)}
+	n := &NewServiceAccount{ServiceAccount: a.account(), Key: a.key(0)}
 	if n.Key.complete() {
 		return n, nil
 	}
-	// Some servers return the account without a key, or a key without its id.
+	// Some servers return no key, or a key without the id that is needed to revoke it. Create another.
 	key, err := c.CreateServiceAccountKey(ctx, n.ID)
 	if e, ok := errors.AsType[*Error](err); ok {
-		e.Uncertain = true // The account exists.
+		e.Uncertain = true // Only the key is missing: the account was created.
 		return nil, e
 	}
 	n.OtherKey = n.Key.Key != ""
@@ -85,7 +85,8 @@ type accountResponse struct {
 	Nested ServiceAccount `json:"service_account"`
 }
 
-func (a accountResponse) complete() bool { return cmp.Or(a.Nested, a.ServiceAccount).ID > 0 }
+func (a accountResponse) account() ServiceAccount { return cmp.Or(a.Nested, a.ServiceAccount) }
+func (a accountResponse) complete() bool          { return a.account().ID > 0 }
 
 type keyResponse struct {
 	issuedKey

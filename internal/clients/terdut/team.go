@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 )
 
 // A Team of the server.
@@ -56,7 +57,8 @@ func (c *Client) FindTeam(ctx context.Context, name string) (*Team, error) {
 func (c *Client) Team(ctx context.Context, id int64) (*Team, error) {
 	r, t := get(teamPath(id), "read team %d", id), &Team{}
 	r.optional = true
-	switch err := c.do(ctx, r, t); {
+	err := c.do(ctx, r, t)
+	switch {
 	case err == nil && t.ID == id:
 		return t, nil
 	case err == nil:
@@ -70,10 +72,8 @@ func (c *Client) Team(ctx context.Context, id int64) (*Team, error) {
 	if err != nil {
 		return nil, err
 	}
-	for i := range all {
-		if all[i].ID == id {
-			return &all[i], nil
-		}
+	if i := slices.IndexFunc(all, func(t Team) bool { return t.ID == id }); i >= 0 {
+		return &all[i], nil
 	}
 	return nil, r.error(ReasonNotFound, "it does not exist")
 }

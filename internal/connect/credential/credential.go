@@ -162,8 +162,12 @@ func (c *Credential) SetKey(account int64, k terdut.APIKey, trigger string) {
 // ForgetRetiredKey removes the previous API key. It returns an error if the server still accepts it.
 func (c *Credential) ForgetRetiredKey(ctx context.Context, server *terdut.Client) error {
 	if c.RetiredToken != "" {
-		if err := server.WithToken(c.RetiredToken).Verify(ctx); !terdut.IsUnauthorized(err) {
-			return cmp.Or(err, fmt.Errorf("key %d still works after it was revoked", c.RetiredKeyID))
+		err := server.WithToken(c.RetiredToken).Verify(ctx)
+		if err == nil {
+			return fmt.Errorf("key %d still works after it was revoked", c.RetiredKeyID)
+		}
+		if !terdut.IsUnauthorized(err) {
+			return err
 		}
 	}
 	c.RetiredKeyID, c.RetiredToken = 0, ""

@@ -141,7 +141,7 @@ func TestOptimisticLock(t *testing.T) {
 		t.Errorf("want a conflict for a deletion after an update, got %v", err)
 	}
 	again := full(first.Owner)
-	if err := s.SaveKey(ctx, again); !kerrors.IsAlreadyExists(err) {
+	if err := s.SaveWithRetry(ctx, again); !kerrors.IsAlreadyExists(err) {
 		t.Errorf("want AlreadyExists for a second credential, got %v", err)
 	}
 	if err := s.Delete(ctx, first); err != nil {
@@ -152,9 +152,9 @@ func TestOptimisticLock(t *testing.T) {
 	}
 }
 
-// TestSaveKey verifies that SaveKey retries after temporary errors, even if the context has ended,
+// TestSaveWithRetry verifies that SaveWithRetry retries after temporary errors, even if the context has ended,
 // but not after permanent errors.
-func TestSaveKey(t *testing.T) {
+func TestSaveWithRetry(t *testing.T) {
 	failures := 2
 	s, _ := newStore(t, interceptor.Funcs{Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 		if failures--; failures >= 0 {
@@ -165,7 +165,7 @@ func TestSaveKey(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	m := newTeam()
-	if err := s.SaveKey(ctx, full(OwnerOf(v1alpha1.TeamKind, m))); err != nil {
+	if err := s.SaveWithRetry(ctx, full(OwnerOf(v1alpha1.TeamKind, m))); err != nil {
 		t.Fatal(err)
 	}
 	if c, err := s.Team(t.Context(), m); err != nil || !c.Complete() {

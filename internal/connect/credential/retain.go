@@ -3,10 +3,12 @@ package credential
 import (
 	"context"
 	"fmt"
+	"slices"
 )
 
-// The credential of a deleted Bootstrap may be the only one for its server. So the provider can
-// retain it: it stores it without an owner UID, and a recreated Bootstrap inherits it.
+// The credential of a deleted Bootstrap may have the only API key for its server. So the provider
+// can retain it: it stores it without an owner UID. For a recreated Bootstrap, this credential is
+// the predecessor, whose content it inherits.
 
 // retained returns a copy of a credential in the form in which it is retained.
 func (c *Credential) retained() *Credential {
@@ -26,7 +28,7 @@ func (s *Store) Retain(ctx context.Context, c *Credential) error {
 	if old != nil {
 		r.version = old.version
 	}
-	if err := s.SaveKey(ctx, r); err != nil {
+	if err := s.SaveWithRetry(ctx, r); err != nil {
 		return fmt.Errorf("cannot retain credential: %w", err)
 	}
 	return s.Delete(ctx, c)
@@ -47,6 +49,14 @@ func (s *Store) Predecessor(ctx context.Context, c *Credential) (*Credential, er
 // RetainedFrom returns the credential that this owner has retained, or nil.
 func (s *Store) RetainedFrom(ctx context.Context, o Owner, endpoint string) (*Credential, error) {
 	return s.first(ctx, func(c *Credential) bool { return c.Owner.UID == "" && c.FormerUID == o.UID && c.Endpoint == endpoint })
+}
+
+func (s *Store) first(ctx context.Context, match func(*Credential) bool) (*Credential, error) {
+	all, err := s.All(ctx)
+	if i := slices.IndexFunc(all, match); i >= 0 {
+		return all[i], nil
+	}
+	return nil, err
 }
 
 // Inherit replaces everything except the owner with the values of a predecessor. Delete the

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -17,13 +16,14 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
-// How long and how often SaveKey retries.
+// How long and how often SaveWithRetry retries.
 const (
 	saveTimeout  = 30 * time.Second
 	saveInterval = 500 * time.Millisecond
 )
 
-// A Store reads and writes credentials in the provider's namespace. It has no cache.
+// A Store reads and writes the Secrets with the API keys of on-call servers (credentials) in the
+// provider's namespace. It has no cache.
 type Store struct {
 	kube      client.Client
 	namespace string
@@ -35,22 +35,24 @@ func NewStore(kube client.Client, namespace string) *Store {
 	return &Store{kube: kube, namespace: namespace}
 }
 
-// Team returns the credential of a Team, or nil if it does not exist. TeamID can be set before the
-// credential is Complete. The children of a Team only need this credential, so they also work while
-// the Team is not Ready.
+// Team returns the credential of a Team, or nil if it does not exist.
 func (s *Store) Team(ctx context.Context, t *v1alpha1.Team) (*Credential, error) {
 	return s.Get(ctx, OwnerOf(v1alpha1.TeamKind, t))
-}
-
-// Bootstrap returns the credential of a Bootstrap, or nil if it does not exist.
-func (s *Store) Bootstrap(ctx context.Context, b *v1alpha1.Bootstrap) (*Credential, error) {
-	return s.Get(ctx, OwnerOf(v1alpha1.BootstrapKind, b))
 }
 
 // Get returns the credential of an owner, or nil if it does not exist. It returns an error
 // if another user has changed the Secret.
 func (s *Store) Get(ctx context.Context, o Owner) (*Credential, error) {
 	return s.read(ctx, New(o).SecretName())
+}
+
+// GetOrNew is like Get, but returns an empty credential if none is stored.
+func (s *Store) GetOrNew(ctx context.Context, o Owner) (*Credential, error) {
+	c, err := s.Get(ctx, o)
+	if c == nil && err == nil {
+		return New(o), nil
+	}
+	return c, err
 }
 
 func (s *Store) read(ctx context.Context, name string) (*Credential, error) {
@@ -80,14 +82,6 @@ func (s *Store) All(ctx context.Context) ([]*Credential, error) {
 	return all, nil
 }
 
-func (s *Store) first(ctx context.Context, match func(*Credential) bool) (*Credential, error) {
-	all, err := s.All(ctx)
-	if i := slices.IndexFunc(all, match); i >= 0 {
-		return all[i], nil
-	}
-	return nil, err
-}
-
 // Save creates or updates the Secret of a credential. It returns a conflict if the Secret has
 // changed since it was read.
 func (s *Store) Save(ctx context.Context, c *Credential) error {
@@ -103,9 +97,9 @@ func (s *Store) Save(ctx context.Context, c *Credential) error {
 	return nil
 }
 
-// SaveKey saves a credential with a new API key. The server shows a key only once, so SaveKey
-// retries for 30 seconds, even if the context ends.
-func (s *Store) SaveKey(ctx context.Context, c *Credential) error {
+// SaveWithRetry is like Save, but retries for 30 seconds, even if the context ends. It is for values
+// that must not get lost, such as an API key that the server shows only once.
+func (s *Store) SaveWithRetry(ctx context.Context, c *Credential) error {
 	var last error
 	// The error of the last attempt is more useful than the timeout error.
 	_ = wait.PollUntilContextTimeout(context.WithoutCancel(ctx), saveInterval, saveTimeout, true, func(ctx context.Context) (bool, error) {

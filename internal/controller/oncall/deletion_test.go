@@ -27,8 +27,8 @@ func TestUnreachable(t *testing.T) {
 	m := newTeam("platform")
 	w.Create(m)
 	w.reconcileUntilReady(m)
-	w.GracePeriod = time.Nanosecond
 	w.Start()
+	w.Options.Outages.GracePeriod = time.Nanosecond
 	answer := w.dropResponses()
 	w.Remove(m)
 	for range 3 {
@@ -69,12 +69,12 @@ func TestOrphaned(t *testing.T) {
 			if err := w.Reconcile(m); err == nil || !w.Load(m) {
 				t.Error("the object was orphaned after the first failure")
 			}
-			w.GracePeriod = time.Nanosecond
 			w.Start()
+			w.Options.Outages.GracePeriod = time.Nanosecond
 			if err := w.reconcileAll(4, m); err != nil || w.Load(m) {
 				t.Errorf("the object still exists: %v", err)
 			}
-			if !w.Events.Has("Orphaned") {
+			if !hasEvent(w.Events, "Orphaned") {
 				t.Error("there is no event Orphaned")
 			}
 			if len(w.credentials()) != 1 {

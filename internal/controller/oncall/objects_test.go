@@ -146,11 +146,11 @@ func (w *world) deleteServerTeam(id int64) {
 	if err != nil {
 		w.T.Fatal(err)
 	}
-	cl, err := terdut.New(terdut.Config{Endpoint: w.Server.URL(), Token: terdut.Secret(key)})
+	cl, err := terdut.New(terdut.Config{Endpoint: w.Server.URL()})
 	if err != nil {
 		w.T.Fatal(err)
 	}
-	if err := cl.DeleteTeam(context.Background(), id); err != nil {
+	if err := cl.WithToken(terdut.Secret(key)).DeleteTeam(context.Background(), id); err != nil {
 		w.T.Fatal(err)
 	}
 	err = w.Server.Edit(context.Background(), func(s *terdutserver.State) {

@@ -66,7 +66,7 @@ func TestForeignTeam(t *testing.T) {
 	if s := w.State(); len(s.Teams) != 1 || s.Teams[0].ID != 70 || s.Teams[0].OwnerGroup != "theirs" {
 		t.Errorf("the teams are %+v", s.Teams)
 	}
-	if !w.Events.Has("TookOverTeam") {
+	if !hasEvent(w.Events, "TookOverTeam") {
 		t.Error("there is no event TookOverTeam")
 	}
 

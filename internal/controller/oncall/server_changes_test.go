@@ -171,7 +171,7 @@ func TestRecreated(t *testing.T) {
 	if got := meta.GetExternalName(m); got != fmt.Sprint(s.Teams[0].ID) {
 		t.Errorf("the external name is %s", got)
 	}
-	if !w.Events.Has("TeamGone") {
+	if !hasEvent(w.Events, "TeamGone") {
 		t.Error("there is no event TeamGone")
 	}
 }

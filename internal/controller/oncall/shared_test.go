@@ -10,6 +10,7 @@ import (
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/oncalltest"
 	"github.com/ryuvia/provider-terdut/test/terdutserver"
 )
@@ -161,7 +162,7 @@ func TestInterruptedKeys(t *testing.T) {
 // not revoke a key that others have created since.
 func TestRotationAfterInterruption(t *testing.T) {
 	w, b := withServer(t)
-	c, err := w.Options.Credentials.Bootstrap(t.Context(), b)
+	c, err := w.Options.Credentials.Get(t.Context(), credential.OwnerOf(v1alpha1.BootstrapKind, b))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,4 +182,14 @@ func TestRotationAfterInterruption(t *testing.T) {
 	if ids := w.keysOf(c.ServiceAccountID); len(ids) != 2 || !slices.Contains(ids, theirs) {
 		t.Errorf("the keys of the account are %v, want %d and one more", ids, theirs)
 	}
+}
+
+// hasEvent reports whether an event has a reason.
+func hasEvent(r *oncalltest.Recorder, reason string) bool {
+	for _, e := range r.All() {
+		if string(e.Reason) == reason {
+			return true
+		}
+	}
+	return false
 }

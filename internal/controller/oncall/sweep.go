@@ -19,10 +19,10 @@ import (
 // sweepInterval is how often the Sweeper runs.
 const sweepInterval = time.Hour
 
-// A Sweeper deletes the credentials of objects that do not exist any more. A credential remains if
-// the management policies of its object do not include Delete, because then the runtime does not
-// call Delete. The credential of a Bootstrap is retained, because it may be the only one for its
-// server.
+// A Sweeper deletes the Secrets with the API keys (credentials) of Teams and Bootstraps that no
+// longer exist. Such a Secret remains if the management policies of its object do not include
+// Delete. The key of a Bootstrap may be the only one for its server, so the Sweeper retains it for
+// the next Bootstrap with the same name.
 type Sweeper struct {
 	Live  client.Reader
 	Store *credential.Store
@@ -48,7 +48,7 @@ func (s *Sweeper) Sweep(ctx context.Context) error {
 	var errs []error
 	for _, c := range all {
 		if c.Owner.UID == "" {
-			continue
+			continue // It is retained already.
 		}
 		gone, err := s.ownerGone(ctx, c.Owner)
 		switch {

@@ -101,7 +101,7 @@ func TestCredentialReusedAroundSweep(t *testing.T) {
 			if next.Status.AtProvider.ServiceAccountID != id || next.Status.AtProvider.KeyID != key {
 				t.Error("account and key differ from the previous ones")
 			}
-			c, err := w.Options.Credentials.Bootstrap(t.Context(), next)
+			c, err := w.Options.Credentials.Get(t.Context(), credential.OwnerOf(v1alpha1.BootstrapKind, next))
 			if err != nil || c.DeletingAccount {
 				t.Errorf("a deletion is pending: %v", err)
 			}

@@ -27,63 +27,66 @@ const (
 	reasonRetained     event.Reason = "RetainedCredential"
 )
 
-// An adminKeySource is the origin of an administrator's key.
-type adminKeySource int
-
-const (
-	fromFirstUser adminKeySource = iota
-	fromSpec
-)
-
-// acquireKey gets an API key for the provider's service account. It tries, in this order: the
-// credential of a deleted Bootstrap, the stored key of the server's first user, the administrator's
-// key in the spec, and creating the first user.
+// acquireKey gets an API key for the provider's service account, and stores it in the credential
+// Secret (e.cred). It tries four sources in order. Each administrator's key that the server rejects
+// leads to the next source.
 func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+	// 1. The credential of a deleted Bootstrap.
 	if e.cred.AnyToken() == "" {
 		if err := e.reserveCredential(ctx, mg); err != nil || e.cred.Complete() {
 			return err
 		}
 	}
+	// 2. The key of the server's first user, which an interrupted attempt has stored.
 	if e.cred.AdminToken != "" {
-		if err := e.ensureAccount(ctx, mg, e.cred.AdminToken, fromFirstUser); !terdut.IsUnauthorized(err) {
+		if err := e.ensureAccount(ctx, mg, e.cred.AdminToken); !terdut.IsUnauthorized(err) {
 			return err
 		}
 		e.cred.AdminToken = "" // The server was reset.
 	}
+	// 3. The administrator's key in the spec.
 	key, adminKeyVersion, err := e.adminKey(ctx, mg)
 	if err != nil {
 		return err
 	}
 	if key != "" {
-		if err := e.ensureAccount(ctx, mg, key, fromSpec); !terdut.IsUnauthorized(err) {
+		if err := e.ensureAccount(ctx, mg, key); !terdut.IsUnauthorized(err) {
 			return err
 		}
 	}
+	// 4. A new first user.
 	if err := e.createFirstUser(ctx, mg, adminKeyVersion); err != nil {
 		return err
 	}
-	return e.ensureAccount(ctx, mg, e.cred.AdminToken, fromFirstUser)
+	return e.ensureAccount(ctx, mg, e.cred.AdminToken)
 }
 
-// reserveCredential stores the credential, the Secret for the key, before the server issues a key
-// that it shows only once. It takes over that of a previous object with the same name and server.
-func (e *external) reserveCredential(ctx context.Context, mg *v1alpha1.Bootstrap) (err error) {
+// reserveCredential creates the credential Secret before the server issues a key that it shows only
+// once. If a deleted Bootstrap with the same name and server has left a credential, it moves the
+// content here.
+func (e *external) reserveCredential(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	cred := e.cred
 	if !cred.Stored() {
-		cred.Endpoint, cred.Trigger = e.server.Endpoint(), trigger(mg)
-		if cred.NamespaceUID, err = e.namespaceUID(ctx, mg); err != nil {
+		uid, err := e.namespaceUID(ctx, mg)
+		if err != nil {
 			return err
 		}
+		cred.Endpoint, cred.CABundle = e.server.Endpoint(), e.caBundle
+		cred.Trigger, cred.NamespaceUID = trigger(mg), uid
 	}
 	old, err := e.store.Predecessor(ctx, cred)
-	if err != nil || (old == nil && cred.Stored()) {
+	if err != nil {
 		return err
 	}
-	if old != nil {
-		cred.Inherit(old)
+	if old == nil && cred.Stored() {
+		return nil
 	}
+	if old == nil {
+		return e.store.Save(ctx, cred)
+	}
+	cred.Inherit(old)
 	cred.CABundle = e.caBundle
-	if err := e.store.Save(ctx, cred); err != nil || old == nil {
+	if err := e.store.Save(ctx, cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonTakenOver, "took over the credential that was retained for this server")
@@ -112,8 +115,8 @@ func (e *external) namespaceUID(ctx context.Context, mg *v1alpha1.Bootstrap) (ty
 // the server accepts it once.
 func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, adminKeyVersion string) error {
 	cred, p := e.cred, mg.Spec.ForProvider
-	b, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
-	if terdut.IsForbidden(err) {
+	key, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
+	if terdut.IsForbidden(err) { // The server has users. Do not try again until the spec has another key.
 		cred.FailedAttempt = adminKeyVersion
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
@@ -124,10 +127,10 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 		return err
 	}
 	// The server is new, so the stored account and its keys belong to a previous server.
-	cred.Server, cred.AdminToken = string(uuid.NewUUID()), b.Key.Key
+	cred.Server, cred.AdminToken = string(uuid.NewUUID()), key
 	cred.AccountExisted, cred.CreatingAccount, cred.CreatingKey, cred.FailedAttempt = false, false, false, ""
 	cred.ClearAccount()
-	if err := e.store.SaveKey(ctx, cred); err != nil {
+	if err := e.store.SaveWithRetry(ctx, cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonBootstrapped, "created the first user %q of the server", p.AdminUsername)
@@ -135,8 +138,8 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 }
 
 // ensureAccount creates the service account with an administrator's key, or a key for an existing
-// one. With a key from the spec, the account can be one that existed before.
-func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret, source adminKeySource) error {
+// account.
+func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret) error {
 	cred, name, cl := e.cred, mg.Spec.ForProvider.ServiceAccountName, e.server.WithToken(admin)
 	a, err := cl.FindServiceAccount(ctx, name)
 	switch {
@@ -149,10 +152,13 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
 	if a.ID != cred.ServiceAccountID {
-		// The account results from an interrupted create of this object, or has another owner.
+		// The account is the provider's if its create was interrupted, or if the provider has created
+		// the server's first user. Otherwise it has another owner, and is never deleted.
+		createdFirstUser := admin == cred.AdminToken
 		cred.ClearAccount()
-		cred.ServiceAccountID, cred.CreatingKey = a.ID, cred.CreatingAccount
-		cred.AccountExisted = source == fromSpec && !cred.CreatingAccount
+		cred.ServiceAccountID = a.ID
+		cred.AccountExisted = !cred.CreatingAccount && !createdFirstUser
+		cred.CreatingKey = cred.CreatingAccount // An interrupted create has left a key to revoke.
 	}
 	return e.createKey(ctx, mg, cl)
 }
@@ -178,8 +184,10 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 		return err
 	}
 	cred.AccountExisted = false
-	noStrayKeys := firstAttempt && !n.OtherKey
-	if err := e.storeKey(ctx, mg, n.ID, n.Key, noStrayKeys); err != nil {
+	if firstAttempt && !n.OtherKey {
+		cred.CreatingKey = false // The account has no other key to revoke.
+	}
+	if err := e.storeKey(ctx, mg, n.ID, n.Key); err != nil {
 		return err
 	}
 	e.Event(mg, reasonAccount, "created service account %d %q", n.ID, name)

@@ -41,7 +41,7 @@ import (
 // Setup starts the controller of Bootstraps.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	kube := mgr.GetClient()
-	return setup.Managed(mgr, o, Managed(mgr, o), setup.WatchSecrets(usersOf(kube, o.Credentials)), watchTeams(kube))
+	return setup.Managed(mgr, o, Managed(mgr, o), setup.WatchSecrets(bootstrapsOfSecret(kube, o.Credentials)), watchTeams(kube))
 }
 
 // Managed returns how Bootstraps are reconciled.
@@ -61,9 +61,9 @@ func Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[*v1alpha1.Bootstrap] 
 	}
 }
 
-// usersOf returns the Bootstraps that read an administrator's key from a Secret, and the one whose
-// credential it contains.
-func usersOf(kube client.Reader, store *credential.Store) handler.MapFunc {
+// bootstrapsOfSecret returns the Bootstraps that read an administrator's key from a Secret, and the
+// one whose credential it contains.
+func bootstrapsOfSecret(kube client.Reader, store *credential.Store) handler.MapFunc {
 	return func(ctx context.Context, s client.Object) []reconcile.Request {
 		rs := setup.ListKeys(ctx, kube, &v1alpha1.BootstrapList{},
 			client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BootstrapBySecret: s.GetName()})
@@ -77,7 +77,7 @@ func usersOf(kube client.Reader, store *credential.Store) handler.MapFunc {
 // watchTeams reconciles a Bootstrap when a Team that uses it was deleted, because its own deletion
 // may wait for that.
 func watchTeams(kube client.Reader) func(*builder.Builder) {
-	used := func(ctx context.Context, o client.Object) []reconcile.Request {
+	bootstrapOfTeam := func(ctx context.Context, o client.Object) []reconcile.Request {
 		kind, n, ok := connect.ConfigRef(o)
 		if !ok || kind != connect.KindProviderConfig {
 			return nil
@@ -89,7 +89,7 @@ func watchTeams(kube client.Reader) func(*builder.Builder) {
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: n.Namespace, Name: pc.Spec.BootstrapRef.Name}}}
 	}
 	return func(b *builder.Builder) {
-		b.Watches(&v1alpha1.Team{}, handler.EnqueueRequestsFromMapFunc(used), builder.WithPredicates(setup.OnlyDeletes()))
+		b.Watches(&v1alpha1.Team{}, handler.EnqueueRequestsFromMapFunc(bootstrapOfTeam), builder.WithPredicates(setup.OnlyDeletes()))
 	}
 }
 
@@ -105,12 +105,9 @@ type connector struct {
 }
 
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.TypedExternalClient[*v1alpha1.Bootstrap], error) {
-	cred, err := c.store.Bootstrap(ctx, mg)
+	cred, err := c.store.GetOrNew(ctx, credential.OwnerOf(v1alpha1.BootstrapKind, mg))
 	if err != nil {
 		return nil, err
-	}
-	if cred == nil {
-		cred = credential.New(credential.OwnerOf(v1alpha1.BootstrapKind, mg))
 	}
 	e := &external{connector: c, cred: cred, caBundle: ptr.Deref(mg.Spec.ForProvider.CABundle, "")}
 	if meta.WasDeleted(mg) {

@@ -40,8 +40,8 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.Bootstrap) (
 	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, e.Fail(mg, err)
 }
 
-// Delete deletes the account and the credential, or retains the credential for the next Bootstrap
-// with this name and server.
+// Delete deletes the account and the credential, which is the Secret with its API key. With the
+// policy Retain, it keeps both for the next Bootstrap with this name and server.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalDelete, error) {
 	return managed.ExternalDelete{}, e.Fail(mg, e.delete(ctx, mg))
 }
@@ -50,13 +50,13 @@ func (e *external) delete(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	switch {
 	case e.inUse:
 		return nil
-	case e.cred.AnyToken() == "":
+	case e.cred.AnyToken() == "": // The server has never issued a key.
 		return e.store.Delete(ctx, e.cred)
 	case mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete:
 		return e.retain(ctx, mg)
 	}
 	err := e.removeAccount(ctx, mg)
-	unreachable := terdut.IsUnavailable(err) || terdut.IsNotAPI(err) || terdut.IsUnauthorized(err)
+	unreachable := terdut.IsUnreachable(err) || terdut.IsUnauthorized(err)
 	if !unreachable {
 		e.outages.Reset(e.cred.Endpoint)
 	} else if e.outages.GracePeriodExpired(e.cred.Endpoint) {
@@ -85,7 +85,7 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if err != nil {
 		return err
 	}
-	state, err := e.readAccountState(ctx, mg, cl)
+	state, keys, err := e.readAccountState(ctx, mg, cl)
 	if err != nil || state == removed {
 		return err
 	}
@@ -99,45 +99,49 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 		err = cl.DeleteServiceAccount(ctx, cred.ServiceAccountID)
 	}
 	if state == shared || terdut.IsUnsupported(err) {
-		err = e.revokeOwnKeys(ctx, cl)
+		err = e.revokeOwnKeys(ctx, cl, keys)
 	}
 	if err != nil && !isKeyRefused(err) {
 		return err
 	}
-	if state, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
+	if state, _, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
 		return err
 	}
 	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", cred.ServiceAccountID), v1alpha1.ReasonUnreachable)
 }
 
 // readAccountState reads the keys of the account from the server and derives its state.
-func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, error) {
+func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, keyList, error) {
 	cred := e.cred
 	if cred.ServiceAccountID == 0 {
 		// The create was interrupted before the id was stored.
 		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 		if a == nil {
-			return removed, err
+			return removed, keyList{}, err
 		}
 		cred.ServiceAccountID, cred.AccountExisted = a.ID, !cred.CreatingAccount
 	}
-	ownedByOther := func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) }
-	switch err := e.listKeys(ctx, cl); {
-	case terdut.IsNotFound(err), terdut.IsUnauthorized(err) && cred.DeletingAccount: // The deletion also revokes the key of the client.
-		return removed, nil
-	case err != nil:
-		return 0, err
-	case !cred.AccountExisted && !e.keysHidden && !slices.ContainsFunc(e.keys, ownedByOther):
-		return exclusive, nil
-	case cred.Complete() || len(e.unusedKeys()) > 0:
-		return shared, nil
+	list, err := e.listKeys(ctx, cl)
+	ownKeyRevoked := terdut.IsUnauthorized(err) && cred.DeletingAccount
+	if terdut.IsNotFound(err) || ownKeyRevoked {
+		return removed, list, nil
 	}
-	return removed, nil
+	if err != nil {
+		return 0, list, err
+	}
+	mayHaveOtherKeys := list.unsupported || slices.ContainsFunc(list.keys, func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) })
+	if !cred.AccountExisted && !mayHaveOtherKeys {
+		return exclusive, list, nil
+	}
+	if cred.Complete() || len(e.unusedKeys(list)) > 0 {
+		return shared, list, nil
+	}
+	return removed, list, nil
 }
 
-// revokeOwnKeys revokes the current key last, because the requests use it.
-func (e *external) revokeOwnKeys(ctx context.Context, cl *terdut.Client) error {
-	ids := e.unusedKeys()
+// revokeOwnKeys revokes the keys of this object: the current key last, because the requests use it.
+func (e *external) revokeOwnKeys(ctx context.Context, cl *terdut.Client, list keyList) error {
+	ids := e.unusedKeys(list)
 	if e.cred.Complete() {
 		ids = append(ids, e.cred.KeyID)
 	}

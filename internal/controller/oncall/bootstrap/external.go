@@ -25,16 +25,14 @@ type external struct {
 	// server is a client without a key. It is nil for an object that is deleted.
 	server   *terdut.Client
 	caBundle string
-	// cred is the credential of the account. It may not be stored yet.
+	// cred is the Secret with the account's API key, and with the progress towards that key. It may
+	// not be stored yet.
 	cred *credential.Credential
-	// keyRefused is true if the server does not accept the stored key.
-	keyRefused bool
-	// keys of the account.
-	keys []terdut.KeyInfo
-	// keysHidden is true if the server cannot list keys.
-	keysHidden bool
-	// inUse is true if a Team blocks the deletion.
-	inUse bool
+
+	// Observe sets the following fields for Update and Delete.
+	keyRefused bool // The server does not accept the stored key.
+	keys       keyList
+	inUse      bool // A Team blocks the deletion.
 }
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
@@ -47,7 +45,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 		return e.observeOnly(ctx, mg)
 	case c.Stored() && c.Endpoint != e.server.Endpoint():
 		return e.Problem(mg, report.Stopped(v1alpha1.ReasonConflict, "the service account is on %q: the endpoint cannot be changed", c.Endpoint))
-	case c.Complete():
+	case c.Complete(): // It has the API key of the account.
 		return e.observeKey(ctx, mg)
 	}
 	if err := e.checkStateLost(ctx, mg); err != nil {
@@ -64,7 +62,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 // is left.
 func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	c := e.cred
-	err := e.listKeys(ctx, e.server.WithToken(c.Token))
+	keys, err := e.listKeys(ctx, e.server.WithToken(c.Token))
 	if isKeyRefused(err) {
 		e.keyRefused = true
 		if err := e.checkStateLost(ctx, mg); err != nil {
@@ -78,9 +76,11 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(c.ServiceAccountID, 10)); err != nil {
 		return managed.ExternalObservation{}, err
 	}
+	e.keys = keys
 	specChanged := c.Trigger != trigger(mg) || c.CABundle != e.caBundle
-	revocationPending := c.RetiredKeyID != 0 || (c.CreatingKey && !e.keysHidden)
-	if specChanged || revocationPending || c.FailedAttempt != "" {
+	revocationPending := c.RetiredKeyID != 0 || (c.CreatingKey && !keys.unsupported)
+	recovered := c.FailedAttempt != "" // The key works again, so Update clears the failure.
+	if specChanged || revocationPending || recovered {
 		return report.Outdated, nil
 	}
 	e.reportReady(ctx, mg)
@@ -99,19 +99,20 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 // isKeyRefused reports whether the server does not know a key or its account.
 func isKeyRefused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
-// checkStateLost returns errStateLost if the server already has users, and the attempt to get a key
-// has failed. It returns nil if the administrator's key in the spec has changed since that attempt.
+// checkStateLost returns errStateLost if the last attempt to get a key failed because the server
+// already has users. It returns nil if another attempt can succeed: the administrator's key in the
+// spec has changed, or the credential of a deleted Bootstrap has appeared.
 func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
 	if c.FailedAttempt == "" || c.AdminToken != "" {
 		return nil
 	}
-	if _, keyVersion, err := e.adminKey(ctx, mg); err != nil || keyVersion != c.FailedAttempt {
+	_, keyVersion, err := e.adminKey(ctx, mg)
+	if err != nil || keyVersion != c.FailedAttempt {
 		return err
 	}
 	if !c.Complete() {
-		// The credential of a previous object may have been restored since the attempt.
-		if predecessor, err := e.store.Predecessor(ctx, c); err != nil || predecessor != nil {
+		if retained, err := e.store.Predecessor(ctx, c); err != nil || retained != nil {
 			return err
 		}
 	}
@@ -174,11 +175,13 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.
 // Update replaces the key if the server refuses it or the spec requests a rotation, and revokes the
 // previous one.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalUpdate, error) {
-	update := e.rotate
+	var err error
 	if e.keyRefused {
-		update = e.acquireKey
+		err = e.acquireKey(ctx, mg)
+	} else {
+		err = e.rotate(ctx, mg, e.keys)
 	}
-	if err := update(ctx, mg); err != nil {
+	if err != nil {
 		return managed.ExternalUpdate{}, e.Fail(mg, err)
 	}
 	e.setStatus(mg)

@@ -9,50 +9,53 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 )
 
-// Several control planes can use one account, and each has its own key. So an object revokes only
-// the keys that it has created. Keys of interrupted attempts are recognised by their id, because
-// the server numbers keys in the order of their creation.
+// This file creates and revokes the API keys of the provider's service account. Several control
+// planes can use one account, each with its own key, so a Bootstrap revokes only its own keys.
 //
-// The credential (e.cred) is the Secret that stores the progress. RetiredKeyID is the previous key.
-// CreatingKey is set while interrupted attempts may have left keys with an id above LastKeyID.
+// The credential (e.cred) is the Secret that identifies them. KeyID is the current key, and
+// RetiredKeyID the previous one. An interrupted attempt can leave a key whose id was never stored.
+// The server numbers keys in order, so while CreatingKey is set, ids above LastKeyID are such keys.
 
-// rotate creates a new key if the spec requests one, and then revokes the previous one.
-func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap) error {
-	cl := e.server.WithToken(e.cred.Token)
-	if e.cred.Trigger != trigger(mg) {
-		if e.currentKeyListed() {
-			// Keys that others create from now on must not count as results of an interrupted
-			// attempt.
-			if err := e.revokeUnusedKeys(ctx, mg, cl); err != nil {
-				return err
-			}
-			e.cred.CreatingKey = false
-		}
-		if err := e.createKey(ctx, mg, cl); err != nil {
-			return err
-		}
-		cl = e.server.WithToken(e.cred.Token)
-		if err := e.listKeys(ctx, cl); err != nil {
-			return err
-		}
-	}
-	return e.revokeUnusedKeys(ctx, mg, cl)
+// A keyList has the keys of the account on the server.
+type keyList struct {
+	keys []terdut.KeyInfo
+	// unsupported is true if the server cannot list keys.
+	unsupported bool
 }
 
-// listKeys reads the keys of the account. It is not an error if the server cannot list keys: the
-// server has still accepted the key of the client.
-func (e *external) listKeys(ctx context.Context, cl *terdut.Client) (err error) {
-	e.keys, err = cl.ServiceAccountKeys(ctx, e.cred.ServiceAccountID)
-	if e.keysHidden = terdut.IsUnsupported(err); e.keysHidden {
-		return nil
+func (l keyList) has(id int64) bool { return slices.Contains(l.keys, terdut.KeyInfo{ID: id}) }
+
+// listKeys reads the keys of the account. Without an error, the server has accepted the key of the
+// client, even if it cannot list keys.
+func (e *external) listKeys(ctx context.Context, cl *terdut.Client) (keyList, error) {
+	keys, err := cl.ServiceAccountKeys(ctx, e.cred.ServiceAccountID)
+	if terdut.IsUnsupported(err) {
+		return keyList{unsupported: true}, nil
 	}
-	return err
+	return keyList{keys: keys}, err
 }
 
-// currentKeyListed reports whether the list of keys has the stored one. Otherwise the list does not
-// prove that other keys can be revoked, or are gone.
-func (e *external) currentKeyListed() bool {
-	return slices.Contains(e.keys, terdut.KeyInfo{ID: e.cred.KeyID})
+// rotate creates a new key if the spec requests one, and then revokes the unused keys.
+func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed keyList) error {
+	if e.cred.Trigger == trigger(mg) {
+		return e.revokeUnusedKeys(ctx, mg, observed)
+	}
+	if observed.has(e.cred.KeyID) {
+		// Finish the last rotation first. With its LastKeyID, keys that other control planes have
+		// created since would count as this object's.
+		if err := e.revokeUnusedKeys(ctx, mg, observed); err != nil {
+			return err
+		}
+		e.cred.CreatingKey = false
+	}
+	if err := e.createKey(ctx, mg, e.server.WithToken(e.cred.Token)); err != nil {
+		return err
+	}
+	list, err := e.listKeys(ctx, e.server.WithToken(e.cred.Token)) // This verifies the new key.
+	if err != nil {
+		return err
+	}
+	return e.revokeUnusedKeys(ctx, mg, list)
 }
 
 // ownsKey reports whether this object has created a key: the current one, the previous one, or one
@@ -69,12 +72,12 @@ func (e *external) ownsKey(id int64) bool {
 }
 
 // unusedKeys returns the keys that this object has created and does not use.
-func (e *external) unusedKeys() []int64 {
+func (e *external) unusedKeys(list keyList) []int64 {
 	var ids []int64
-	if e.keysHidden && e.cred.RetiredKeyID != 0 {
+	if list.unsupported && e.cred.RetiredKeyID != 0 {
 		ids = append(ids, e.cred.RetiredKeyID)
 	}
-	for _, k := range e.keys {
+	for _, k := range list.keys {
 		if k.ID != e.cred.KeyID && e.ownsKey(k.ID) {
 			ids = append(ids, k.ID)
 		}
@@ -97,13 +100,14 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 	}
 	firstAttempt := !cred.CreatingKey
 	if firstAttempt {
-		if err := e.listKeys(ctx, cl); err != nil {
+		list, err := e.listKeys(ctx, cl)
+		if err != nil {
 			return err
 		}
 		// If the server cannot list keys, those of interrupted attempts remain. No client has ever
 		// received them.
-		cred.CreatingKey, cred.LastKeyID = !e.keysHidden, 0
-		for _, k := range e.keys {
+		cred.CreatingKey, cred.LastKeyID = !list.unsupported, 0
+		for _, k := range list.keys {
 			cred.LastKeyID = max(cred.LastKeyID, k.ID)
 		}
 		if err := e.store.Save(ctx, cred); err != nil {
@@ -119,30 +123,32 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 		}
 		return err
 	}
-	if err := e.storeKey(ctx, mg, cred.ServiceAccountID, *k, firstAttempt); err != nil {
+	if firstAttempt {
+		cred.CreatingKey = false // No attempt has left a key to revoke.
+	}
+	if err := e.storeKey(ctx, mg, cred.ServiceAccountID, *k); err != nil {
 		return err
 	}
 	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, cred.ServiceAccountID)
 	return nil
 }
 
-// storeKey stores a new key and deletes that of the first user. If the first attempt was
-// successful, there are no keys of interrupted attempts.
-func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey, firstAttempt bool) error {
+// storeKey stores a new key of the account, and forgets the key of the server's first user.
+func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey) error {
 	cred := e.cred
 	cred.SetKey(account, k, trigger(mg))
 	cred.CABundle = e.caBundle
 	cred.AdminToken, cred.FailedAttempt, cred.CreatingAccount = "", "", false
-	cred.CreatingKey = cred.CreatingKey && !firstAttempt
-	return e.store.SaveKey(ctx, cred)
+	return e.store.SaveWithRetry(ctx, cred)
 }
 
 // revokeUnusedKeys revokes the unused keys of this object. They stay in the credential until the
 // next reconcile has verified that they are gone.
-func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
-	cred, unused := e.cred, e.unusedKeys()
-	if !e.keysHidden && !e.currentKeyListed() {
-		unused = nil
+func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, list keyList) error {
+	cred, cl := e.cred, e.server.WithToken(e.cred.Token)
+	var unused []int64
+	if list.unsupported || list.has(cred.KeyID) { // A list without the current key is not reliable.
+		unused = e.unusedKeys(list)
 	}
 	for _, id := range unused {
 		if err := cl.DeleteServiceAccountKey(ctx, cred.ServiceAccountID, id); err != nil && !terdut.IsNotFound(err) {
@@ -151,13 +157,14 @@ func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap,
 		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", id, cred.ServiceAccountID)
 	}
 	previous := *cred
-	if e.keysHidden {
-		// Keys of interrupted attempts are revoked when the server can list keys.
+	if list.unsupported {
+		// CreatingKey stays set, in case a later version of the server can list keys.
 		if err := cred.ForgetRetiredKey(ctx, cl); err != nil {
 			return err
 		}
-	} else if e.currentKeyListed() && len(unused) == 0 {
-		cred.RetiredKeyID, cred.RetiredToken, cred.CreatingKey, cred.LastKeyID = 0, "", false, 0
+	} else if list.has(cred.KeyID) && len(unused) == 0 {
+		cred.RetiredKeyID, cred.RetiredToken = 0, ""
+		cred.CreatingKey, cred.LastKeyID = false, 0
 	}
 	cred.FailedAttempt, cred.CABundle = "", e.caBundle
 	if previous == *cred {

@@ -30,8 +30,8 @@ type binding struct {
 	Child types.UID `json:"child"`
 	// Team is the uid of the Team object that the item was created in.
 	Team types.UID `json:"team"`
-	// Incarnation is that of the team's credential. It changes if the team is created again, for
-	// example on a server that was reset.
+	// Incarnation is a random id of the team. It changes if the team is created again, for example
+	// on a server that was reset. Then the external name can be the id of another item.
 	Incarnation string `json:"incarnation"`
 	// Name and Detail of the item, as in identity.Item.
 	Name   string `json:"name,omitempty"`

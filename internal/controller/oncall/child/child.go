@@ -11,15 +11,22 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
+	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
@@ -28,7 +35,8 @@ import (
 // An Item of a team on the server.
 type Item = identity.Item
 
-// Items are the items of one kind in a team. An Items is created for each reconcile.
+// Items are the items of one kind in a team. An Items is created for each reconcile, which calls
+// List, Want and Check first, and then the methods that write.
 type Items interface {
 	// List returns all items of the team.
 	List(ctx context.Context) ([]Item, error)
@@ -74,8 +82,7 @@ type Kind[T setup.Object] struct {
 	Items func(*Connector[T], *Team, T) Items
 }
 
-// Setup starts the controller of a kind. Its objects are reconciled again when their Team, its API
-// key or another object of the Team changes.
+// Setup starts the controller of a kind.
 func Setup[T setup.Object](mgr ctrl.Manager, o setup.Options, k Kind[T], watches ...func(*builder.Builder)) error {
 	return setup.Managed(mgr, o, k.Managed(mgr, o), append(watches, k.watches(mgr.GetClient(), o.Credentials))...)
 }
@@ -90,7 +97,7 @@ type Connector[T setup.Object] struct {
 	kind        Kind[T]
 	credentials *credential.Store
 	clients     *connect.Terdut
-	creates     identity.Creates
+	locks       identity.Locks
 }
 
 // Managed returns how the objects of the kind are reconciled.
@@ -109,4 +116,52 @@ func (c *Connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		return nil, c.Fail(mg, err)
 	}
 	return &external[T]{Connector: c, team: t, items: c.kind.Items(c, t, mg)}, nil
+}
+
+// watches reconciles an object when its Team or the API key of that Team changes, or when another
+// object of the same kind and Team (a sibling) is deleted or changes its spec.
+//
+// Objects that select their Team by labels are indexed as index.AnyTeam. They match every Team.
+func (k Kind[T]) watches(kube client.Reader, credentials *credential.Store) func(*builder.Builder) {
+	ofTeam := func(ctx context.Context, team client.ObjectKey) (rs []reconcile.Request) {
+		for _, key := range []string{team.Name, index.AnyTeam} {
+			rs = append(rs, setup.ListKeys(ctx, kube, k.NewList(), client.InNamespace(team.Namespace), client.MatchingFields{index.ChildByTeam: key})...)
+		}
+		return rs
+	}
+	return func(b *builder.Builder) {
+		b.Watches(&v1alpha1.Team{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, team client.Object) []reconcile.Request {
+			return ofTeam(ctx, client.ObjectKeyFromObject(team))
+		}))
+		b.WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []reconcile.Request {
+			if kind, team, ok := credentials.OwnerOfSecret(secret); ok && kind == v1alpha1.TeamKind {
+				return ofTeam(ctx, team)
+			}
+			return nil
+		}))
+		b.Watches(k.Object, handler.EnqueueRequestsFromMapFunc(waitingSiblings(kube, k.NewList)), builder.WithPredicates(
+			predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}, predicate.GenerationChangedPredicate{},
+		))
+	}
+}
+
+// waitingSiblings returns the other objects of the same kind and Team that are not Ready. They may
+// have had a name conflict with the changed object.
+func waitingSiblings(kube client.Reader, list func() resource.ManagedList) handler.MapFunc {
+	return func(ctx context.Context, o client.Object) []reconcile.Request {
+		l := list()
+		if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace())); err != nil {
+			return nil
+		}
+		team := index.TeamNameOf(o)[0]
+		var all []reconcile.Request
+		for _, s := range l.GetItems() {
+			other := index.TeamNameOf(s)[0]
+			related := other == team || other == index.AnyTeam || team == index.AnyTeam
+			if related && s.GetUID() != o.GetUID() && s.GetCondition(xpv2.TypeReady).Status != corev1.ConditionTrue {
+				all = append(all, setup.Keys(s)...)
+			}
+		}
+		return all
+	}
 }

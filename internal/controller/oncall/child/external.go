@@ -17,8 +17,8 @@ import (
 )
 
 // external reconciles one object with its item: an escalation policy, switch or integration on the
-// server. The object's binding is an annotation that identifies the item. Its siblings are the
-// other objects of the same kind and Team.
+// server. The object's binding is an annotation that identifies the item. Observe reads the server
+// and decides on a plan, which Create, Update or Delete carries out.
 type external[T setup.Object] struct {
 	*Connector[T]
 
@@ -29,40 +29,9 @@ type external[T setup.Object] struct {
 	plan    plan
 }
 
-// facts are the state of the server and of the other objects of the Team.
-type facts struct {
-	items []Item
-	// teamGone is true if the server does not have the team.
-	teamGone bool
-	// want is the item that the spec describes. It is empty if the object is being deleted, moves
-	// to another Team or only observes.
-	want     Item
-	siblings []sibling
-}
-
-// ownedBySibling reports whether an item belongs to another object.
-func (f facts) ownedBySibling(i Item) bool {
-	return slices.ContainsFunc(f.siblings, func(s sibling) bool { return s.id == i.ID })
-}
-
-// A plan has the changes for an object.
-type plan struct {
-	want Item
-	// own is the item of the object, nil if there is none.
-	own *Item
-	// create is true if a new item is needed. The object's existing item is deleted first.
-	create bool
-	// update the item.
-	update bool
-	// save the binding and the external name.
-	save bool
-	// forget deletes the object's item, and removes the binding and the external name.
-	forget bool
-}
-
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	if w := e.waitErr; w != nil {
-		itemMayExist := created(mg) && !w.absent
+		itemMayExist := created(mg) && !w.teamMissing
 		if !meta.WasDeleted(mg) || itemMayExist {
 			return e.Wait(mg, v1alpha1.ReasonWaitingForTeam, w.message), nil
 		}
@@ -100,99 +69,6 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !p.save}, nil
 }
 
-func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
-	f.items, err = e.items.List(ctx)
-	if f.teamGone = terdut.IsNotFound(err); err != nil && !f.teamGone {
-		return f, err
-	}
-	if f.siblings, err = e.siblingsOf(ctx, mg); err != nil {
-		return f, err
-	}
-	removesItem := e.team.leaving || meta.WasDeleted(mg)
-	if !f.teamGone && !removesItem && !setup.OnlyObserves(mg) {
-		f.want, err = e.items.Want(ctx)
-	}
-	return f, err
-}
-
-// decide returns the plan for an object, or a StopError if a user must act first.
-func (e *external[T]) decide(mg T, f facts) (plan, error) {
-	// Both lookup errors are returned later, because they must not block a deletion or a move.
-	ref, invalidIDErr := referenceOf(mg, e.team)
-	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
-		// Adopt an identical policy on the server, as if this object had created it.
-		ref.Unfinished = &f.want
-	}
-	own, ambiguousErr := ref.Find(f.items, f.ownedBySibling)
-	// A user may have copied the annotations of another object. Then the item belongs to the older
-	// one.
-	owningSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older && own != nil && s.id == own.ID })
-	if owningSibling >= 0 && (meta.WasDeleted(mg) || e.team.leaving) {
-		own = nil
-	}
-	older := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older })
-	switch {
-	case meta.WasDeleted(mg):
-		return plan{own: own}, nil
-	case e.team.leaving:
-		return plan{own: own, forget: true}, nil
-	case f.teamGone:
-		return plan{}, report.Stopped(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
-	case invalidIDErr != nil:
-		return plan{}, invalidIDErr
-	case ambiguousErr != nil:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, ambiguousErr)
-	case e.kind.Single && older >= 0:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, f.siblings[older].name, e.kind.Noun)
-	case owningSibling >= 0:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
-			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
-			e.kind.Noun, own.ID, f.siblings[owningSibling].name, meta.AnnotationKeyExternalName)
-	}
-	return e.planChanges(mg, f, ref, own)
-}
-
-// planChanges returns the plan that creates, replaces or updates the object's own item.
-func (e *external[T]) planChanges(mg T, f facts, ref identity.Reference, own *Item) (plan, error) {
-	replace, err := e.items.Check(own)
-	if err != nil {
-		return plan{}, err
-	}
-	p := plan{want: f.want, own: own, create: own == nil || replace}
-	if own == nil {
-		err := e.conflict(f)
-		if err != nil && !ref.TrustID {
-			// The team was recreated, so the external name is stale. Remove it first. The next
-			// reconcile reports the conflict, and a user can adopt the item by setting its id.
-			return plan{forget: true}, nil
-		}
-		if err != nil {
-			return plan{}, err
-		}
-		return p, nil
-	}
-	b := bindingOf(mg)
-	p.update = !b.upToDate(p.want, *own)
-	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
-	return p, nil
-}
-
-// conflict returns a StopError if the wanted item cannot be created because of another one.
-func (e *external[T]) conflict(f facts) error {
-	for _, i := range f.items {
-		switch {
-		case e.kind.Single && !f.ownedBySibling(i):
-			return report.Stopped(v1alpha1.ReasonConflict,
-				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s",
-				i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
-		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
-			return report.Stopped(v1alpha1.ReasonConflict,
-				"%s %d already has the name %q; to take it over, set the annotation %s to its id", e.kind.Noun, i.ID, i.Name, meta.AnnotationKeyExternalName)
-		}
-	}
-	return nil
-}
-
 // observeOnly reports the item whose id is the external name.
 func (e *external[T]) observeOnly(mg T, items []Item) managed.ExternalObservation {
 	for _, i := range items {
@@ -212,11 +88,11 @@ func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreatio
 // create stores a binding of the wanted item and then creates it. After an interruption, the next
 // reconcile finds the item with this binding.
 func (e *external[T]) create(ctx context.Context, mg T) error {
-	end, ok := e.creates.Start(fmt.Sprintf("%s/%s", e.team.Object.GetUID(), identity.Folded(e.plan.want.Name)))
+	unlock, ok := e.locks.TryLock(fmt.Sprintf("%s/%s", e.team.Object.GetUID(), identity.Folded(e.plan.want.Name)))
 	if !ok {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a %s with this name", e.kind.Noun)
 	}
-	defer end()
+	defer unlock()
 	// Another object may have created an item since Observe.
 	f, err := e.gather(ctx, mg)
 	if err != nil {
@@ -232,27 +108,29 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 	if err := e.items.Prepare(ctx); err != nil {
 		return err
 	}
-	if err := e.delete(ctx, p.own); err != nil {
+	if err := e.delete(ctx, p.own); err != nil { // The item that is replaced, if any.
 		return err
 	}
 	b := newBinding(mg, e.team, p.want)
-	firstAttempt := meta.GetExternalName(mg) != "" || !reflect.DeepEqual(b, bindingOf(mg))
-	if firstAttempt {
+	// An interrupted attempt has left this binding without an external name.
+	isRetry := meta.GetExternalName(mg) == "" && reflect.DeepEqual(b, bindingOf(mg))
+	if !isRetry {
 		if err := saveBinding(ctx, e.Kube, mg, b, ""); err != nil {
 			return err
 		}
 	}
 	i, err := e.items.Create(ctx)
 	if err != nil {
-		if firstAttempt && i.ID == 0 && !terdut.IsUncertain(err) {
+		if !isRetry && i.ID == 0 && !terdut.IsUncertain(err) {
 			// The server did not create it, so an item that appears later has another owner. If the
 			// binding cannot be removed, the object takes such an item over.
 			_ = saveBinding(ctx, e.Kube, mg, nil, "")
 		}
 		return err
 	}
-	if n := b.updated(mg, e.team, p.want, i); !reflect.DeepEqual(b, n) {
-		_ = saveBinding(ctx, e.Kube, mg, n, "") // If this fails, the next reconcile sends the same values again.
+	// The binding also records if the server has stored the values in another form.
+	if updated := b.updated(mg, e.team, p.want, i); !reflect.DeepEqual(b, updated) {
+		_ = saveBinding(ctx, e.Kube, mg, updated, "") // If this fails, the next reconcile sends the same values again.
 	}
 	meta.SetExternalName(mg, fmt.Sprint(i.ID))
 	return nil
@@ -264,7 +142,7 @@ func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate,
 
 func (e *external[T]) update(ctx context.Context, mg T) error {
 	p := e.plan
-	if p.forget {
+	if p.forget { // The next reconcile starts as for a new object.
 		if err := e.delete(ctx, p.own); err != nil {
 			return err
 		}
@@ -288,8 +166,8 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 	}
 	e.Available(mg, v1alpha1.ReasonInSync, "")
 	b := bindingOf(mg)
-	if n := b.updated(mg, e.team, p.want, *p.own); p.save || !reflect.DeepEqual(b, n) {
-		return saveBinding(ctx, e.Kube, mg, n, fmt.Sprint(p.own.ID))
+	if updated := b.updated(mg, e.team, p.want, *p.own); p.save || !reflect.DeepEqual(b, updated) {
+		return saveBinding(ctx, e.Kube, mg, updated, fmt.Sprint(p.own.ID))
 	}
 	return nil
 }
@@ -303,10 +181,7 @@ func (e *external[T]) delete(ctx context.Context, i *Item) error {
 	if i == nil {
 		return nil
 	}
-	if err := e.items.Delete(ctx, i.ID); err != nil && !terdut.IsNotFound(err) {
-		return err
-	}
-	return nil
+	return terdut.IgnoreNotFound(e.items.Delete(ctx, i.ID))
 }
 
 // Disconnect does nothing, because clients are shared.

@@ -41,7 +41,10 @@ func (w *world) addUsers() {
 	w.T.Helper()
 	key, err := w.Server.AddAdmin(w.T.Context(), "root")
 	if err == nil {
-		w.admin, err = terdut.New(terdut.Config{Endpoint: w.Server.URL(), Token: terdut.Secret(key)})
+		w.admin, err = terdut.New(terdut.Config{Endpoint: w.Server.URL()})
+	}
+	if err == nil {
+		w.admin = w.admin.WithToken(terdut.Secret(key))
 	}
 	for _, u := range []string{"alice", "bob"} {
 		if err == nil {
@@ -149,4 +152,18 @@ func (w *world) reset(serverID string) {
 	}
 	w.addUsers()
 	w.createServerTeam(w.liveTeam("ops"), serverID)
+}
+
+// expectEventOnce fails unless an event, for example "Warning Conflict", was recorded exactly once.
+func expectEventOnce(t *testing.T, r *oncalltest.Recorder, want string) {
+	t.Helper()
+	found := 0
+	for _, e := range r.All() {
+		if string(e.Type)+" "+string(e.Reason) == want {
+			found++
+		}
+	}
+	if found != 1 {
+		t.Errorf("want event %q once, got it %d times in %v", want, found, r.All())
+	}
 }

@@ -55,7 +55,7 @@ func TestNameTaken(t *testing.T) {
 		if m := o.GetCondition(xpv2.TypeReady).Message; !strings.Contains(m, fmt.Sprint(id)) {
 			t.Errorf("the message does not name %d: %s", id, m)
 		}
-		w.Events.Once(t, "Warning Conflict")
+		expectEventOnce(t, w.Events, "Warning Conflict")
 		w.ExpectNoWrites(3, o)
 		w.Remove(o)
 		w.reconcileAll(o)

@@ -36,7 +36,7 @@ func TestChildOrphaned(t *testing.T) {
 		w.Remove(w.liveTeam("ops"), o)
 		w.reconcileAll(o)
 		w.expectDeleted(o)
-		w.Events.Once(t, "Warning Orphaned")
+		expectEventOnce(t, w.Events, "Warning Orphaned")
 		if n := orphaned(t, kindOf(o)); n != was+1 {
 			t.Errorf("the metric rose by %v, want 1", n-was)
 		}

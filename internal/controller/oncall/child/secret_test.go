@@ -110,7 +110,7 @@ func TestSecretLost(t *testing.T) {
 			}
 			w.reconcileAll(o)
 			w.expectReason(o, v1alpha1.ReasonWebhookSecretLost)
-			w.Events.Once(t, "Warning WebhookSecretLost")
+			expectEventOnce(t, w.Events, "Warning WebhookSecretLost")
 			w.ExpectNoWrites(3, o)
 			if s := w.secret(o); s != nil && name == "Deleted" {
 				t.Error("the Secret was created again")
@@ -172,7 +172,7 @@ func TestIntegrationKindChanged(t *testing.T) {
 	w.Edit(func(s *terdutserver.State) { s.Integrations[0].Kind = "grafana" })
 	w.reconcileAll(o)
 	w.expectReason(o, xpv2.ReasonAvailable)
-	w.Events.Once(t, "Warning WebhookReplaced")
+	expectEventOnce(t, w.Events, "Warning WebhookReplaced")
 	if i := w.State().Integrations; len(i) != 1 || i[0].ID != 2 || i[0].Kind != "alertmanager" {
 		t.Errorf("want only integration 2, got %v", i)
 	}

@@ -1,7 +1,6 @@
 package child
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,11 +19,11 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
-	"github.com/ryuvia/provider-terdut/internal/controller/oncall/consent"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// A Team on its server.
+// A Team is the connection to the team that an EscalationPolicy, DeadmanSwitch or Integration
+// belongs to. What such an object has created in the team is called its item.
 type Team struct {
 	Object *v1alpha1.Team
 	// ID of the team on the server.
@@ -32,9 +31,10 @@ type Team struct {
 	// Client has the API key of the team.
 	Client *terdut.Client
 
-	// incarnation changes when the team is recreated. config is the provider config of the Team.
+	// incarnation is a random id that changes when the team is recreated on the server.
 	incarnation string
-	config      credential.Owner
+	// config is the provider config of the Team.
+	config credential.Owner
 	// leaving is true if the object now refers to another Team. Its item in this team is deleted.
 	leaving bool
 }
@@ -43,12 +43,11 @@ type Team struct {
 // when its Team changes.
 type waitError struct {
 	message string
-	// absent is true if the Team does not exist. Then the finalizer of a deleted object can be
-	// removed.
-	absent bool
+	// teamMissing is true if the Team does not exist. Then the finalizer of a deleted object can
+	// be removed.
+	teamMissing bool
 }
 
-// Error implements error.
 func (e *waitError) Error() string { return e.message }
 
 func waitErrorf(format string, args ...any) error {
@@ -64,38 +63,41 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 		return nil, err
 	}
 	deleted := meta.WasDeleted(mg)
-	switch {
-	case deleted && !created(mg):
+	if deleted && !created(mg) {
 		return nil, waitErrorf("nothing was created")
-	case deleted && boundTeam != nil:
+	}
+	if deleted && boundTeam != nil {
 		return c.connectTeam(ctx, boundTeam)
+	}
+	specTeam, err := c.specTeamOf(ctx, mg)
+	if err != nil {
+		return nil, err
+	}
+	if deleted {
+		return c.connectTeam(ctx, specTeam)
 	}
 	const policiesEnabled = true
 	mayDelete := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies()).ShouldDelete()
-	current, err := c.resolve(ctx, mg)
-	switch {
-	case err != nil:
-		return nil, err
-	case deleted:
-		return c.connectTeam(ctx, current)
-	case boundTeam != nil && boundTeam.GetUID() != current.GetUID() && mayDelete:
+	moved := boundTeam != nil && boundTeam.GetUID() != specTeam.GetUID()
+	if moved && mayDelete {
 		team, err := c.connectTeam(ctx, boundTeam)
 		if err == nil {
 			team.leaving = true
 		}
 		return team, err
-	case meta.WasDeleted(current):
-		return nil, waitErrorf("Team %q is being deleted", current.Name)
 	}
-	team, err := c.connectTeam(ctx, current)
+	if meta.WasDeleted(specTeam) {
+		return nil, waitErrorf("Team %q is being deleted", specTeam.Name)
+	}
+	team, err := c.connectTeam(ctx, specTeam)
 	if err != nil {
 		return nil, err
 	}
 	return team, c.checkAllowed(ctx, team)
 }
 
-// boundTeamOf returns the Team that the object's item (its policy, switch or integration) was
-// created in, or nil. The binding annotation has the uid of that Team.
+// boundTeamOf returns the Team that the object's item was created in, or nil. The object's binding
+// annotation has the uid of that Team.
 func (c *Connector[T]) boundTeamOf(ctx context.Context, mg setup.Object) (*v1alpha1.Team, error) {
 	b := bindingOf(mg)
 	if b == nil {
@@ -111,7 +113,7 @@ func (c *Connector[T]) boundTeamOf(ctx context.Context, mg setup.Object) (*v1alp
 	return nil, nil
 }
 
-// connectTeam returns a Team with a client, or a waitError if it has no API key.
+// connectTeam returns a Team with a client, or a waitError if it has no API key. It need not be Ready.
 func (c *Connector[T]) connectTeam(ctx context.Context, o *v1alpha1.Team) (*Team, error) {
 	cred, err := c.credentials.Team(ctx, o)
 	if err != nil {
@@ -120,7 +122,7 @@ func (c *Connector[T]) connectTeam(ctx context.Context, o *v1alpha1.Team) (*Team
 	if !cred.Complete() || cred.TeamID == 0 {
 		return nil, waitErrorf("waiting for the API key of Team %q", o.Name)
 	}
-	cl, err := c.clients.For(cred)
+	cl, err := c.clients.Client(cred.Endpoint, cred.CABundle, cred.Token)
 	if err != nil {
 		return nil, err
 	}
@@ -139,21 +141,21 @@ func (c *Connector[T]) checkAllowed(ctx context.Context, team *Team) error {
 	if err := c.Kube.Get(ctx, n, pc); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	denied, err := consent.Denied(ctx, c.Kube, pc, team.Object.Namespace)
-	if err == nil && denied != "" {
-		err = waitErrorf("Team %q must not be changed: %s", team.Object.Name, denied)
+	err := connect.CheckAllowedTeams(ctx, c.Kube, pc, team.Object.Namespace)
+	if connect.ReasonOf(err, "") == v1alpha1.ReasonRefNotPermitted {
+		return waitErrorf("Team %q must not be changed: %s", team.Object.Name, err)
 	}
 	return err
 }
 
-// resolve returns the Team that the spec refers to.
-func (c *Connector[T]) resolve(ctx context.Context, mg client.Object) (*v1alpha1.Team, error) {
+// specTeamOf returns the Team that the spec refers to.
+func (c *Connector[T]) specTeamOf(ctx context.Context, mg client.Object) (*v1alpha1.Team, error) {
 	p, _ := index.TeamParametersOf(mg)
 	if p.TeamRef != nil {
 		team := &v1alpha1.Team{}
 		if err := c.Kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.TeamRef.Name}, team); err != nil {
 			if kerrors.IsNotFound(err) {
-				return nil, &waitError{message: fmt.Sprintf("Team %q does not exist", p.TeamRef.Name), absent: true}
+				return nil, &waitError{message: fmt.Sprintf("Team %q does not exist", p.TeamRef.Name), teamMissing: true}
 			}
 			return nil, fmt.Errorf("cannot get Team %q: %w", p.TeamRef.Name, err)
 		}
@@ -166,7 +168,7 @@ func (c *Connector[T]) resolve(ctx context.Context, mg client.Object) (*v1alpha1
 	selector := labels.FormatLabels(p.TeamSelector.MatchLabels)
 	switch len(l.Items) {
 	case 0:
-		return nil, &waitError{message: "no Team has the labels " + selector, absent: true}
+		return nil, &waitError{message: "no Team has the labels " + selector, teamMissing: true}
 	case 1:
 		return &l.Items[0], nil
 	}
@@ -176,39 +178,4 @@ func (c *Connector[T]) resolve(ctx context.Context, mg client.Object) (*v1alpha1
 	}
 	slices.Sort(names)
 	return nil, waitErrorf("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
-}
-
-// A sibling is another object of the same kind that refers to the same Team.
-type sibling struct {
-	name string
-	// id of its item, 0 if it has none.
-	id    int64
-	older bool
-}
-
-func (e *external[T]) siblingsOf(ctx context.Context, mg T) ([]sibling, error) {
-	var all []sibling
-	for _, key := range []string{e.team.Object.GetName(), index.AnyTeam} {
-		l := e.kind.NewList()
-		if err := e.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.ChildByTeam: key}); err != nil {
-			return nil, fmt.Errorf("cannot list the other objects of the Team: %w", err)
-		}
-		for _, o := range l.GetItems() {
-			if o.GetUID() == mg.GetUID() || setup.OnlyObserves(o) || !index.RefersToTeam(o, e.team.Object) {
-				continue
-			}
-			s := sibling{name: o.GetName(), older: older(o, mg)}
-			if ref, err := referenceOf(o, e.team); err == nil && ref.TrustID {
-				s.id = ref.ID
-			}
-			all = append(all, s)
-		}
-	}
-	return all, nil
-}
-
-// older reports whether an object is older than another one. The uid decides between objects that
-// were created in the same second.
-func older(a, b client.Object) bool {
-	return cmp.Or(a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), cmp.Compare(a.GetUID(), b.GetUID())) < 0
 }

@@ -26,7 +26,7 @@ func TestTwoUsers(t *testing.T) {
 	if m := o.GetCondition(xpv2.TypeReady).Message; m != `the server has several users "bob", with the ids [3 91]: rename all but one` {
 		t.Errorf("the message is %q", m)
 	}
-	w.Events.Once(t, "Warning Conflict")
+	expectEventOnce(t, w.Events, "Warning Conflict")
 	w.ExpectNoWrites(3, o)
 	if diff := same(was, w.serverItems()); diff != "" || len(w.Wire.Sent()) > 0 {
 		t.Errorf("something was written: %s", diff)

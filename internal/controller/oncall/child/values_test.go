@@ -210,7 +210,7 @@ func TestUnknownUser(t *testing.T) {
 	if m := o.GetCondition(xpv2.TypeReady).Message; m != "the server has no user carol, zoe" {
 		t.Errorf("the message is %q", m)
 	}
-	w.Events.Once(t, "Warning UnknownUser")
+	expectEventOnce(t, w.Events, "Warning UnknownUser")
 	w.ExpectNoWrites(3, o)
 	for _, u := range []string{"carol", "zoe"} {
 		if _, err := w.Server.AddUser(t.Context(), u, u+"@terdut.example"); err != nil {

@@ -58,7 +58,8 @@ func (r Reference) Find(items []Item, ownedByOther func(Item) bool) (*Item, erro
 	var ids []int64
 	for _, i := range items {
 		if r.matchesCreate(i, ownedByOther) || r.matchesID(i, ownedByOther) {
-			own, ids = &i, append(ids, i.ID)
+			own = &i
+			ids = append(ids, i.ID)
 		}
 	}
 	if len(ids) > 1 {
@@ -100,14 +101,13 @@ func SameName(sent, returned string) bool {
 // Folded returns a trimmed name in lower case.
 func Folded(name string) string { return strings.ToLower(strings.TrimSpace(name)) }
 
-// Creates prevents two managed resources from creating items with the same name at the same time.
-type Creates struct{ running sync.Map }
+// Locks prevent two managed resources from creating or taking over the same item at the same time.
+type Locks struct{ held sync.Map }
 
-// Start registers a create. It returns false if another one with this key is running. Otherwise the
-// caller calls end after the create.
-func (c *Creates) Start(key string) (end func(), ok bool) {
-	if _, running := c.running.LoadOrStore(key, true); running {
+// TryLock locks a key. It returns false if the key is locked already.
+func (l *Locks) TryLock(key string) (unlock func(), ok bool) {
+	if _, held := l.held.LoadOrStore(key, true); held {
 		return nil, false
 	}
-	return func() { c.running.Delete(key) }, true
+	return func() { l.held.Delete(key) }, true
 }

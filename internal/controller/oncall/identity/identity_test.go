@@ -69,20 +69,20 @@ func TestFind(t *testing.T) {
 	}
 }
 
-func TestCreates(t *testing.T) {
-	var c identity.Creates
-	end, ok := c.Start("watchdog")
+func TestLocks(t *testing.T) {
+	var c identity.Locks
+	unlock, ok := c.TryLock("watchdog")
 	if !ok {
 		t.Fatal("the first create does not start")
 	}
-	if _, ok := c.Start("watchdog"); ok {
+	if _, ok := c.TryLock("watchdog"); ok {
 		t.Error("a second create with the same name starts")
 	}
-	if _, ok := c.Start("other"); !ok {
+	if _, ok := c.TryLock("other"); !ok {
 		t.Error("a create with another name does not start")
 	}
-	end()
-	if _, ok := c.Start("watchdog"); !ok {
+	unlock()
+	if _, ok := c.TryLock("watchdog"); !ok {
 		t.Error("no create starts after the first one has ended")
 	}
 }

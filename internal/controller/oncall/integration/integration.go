@@ -18,7 +18,6 @@ import (
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
@@ -47,15 +46,11 @@ var Kind = child.Kind[*v1alpha1.Integration]{
 
 // Setup starts the controller of Integrations.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
-	return child.Setup(mgr, o, Kind, setup.WatchSecrets(usersOf(mgr.GetClient())))
-}
-
-// usersOf returns the Integrations that write a Secret.
-func usersOf(kube client.Reader) handler.MapFunc {
-	return func(ctx context.Context, s client.Object) []reconcile.Request {
-		return setup.ListKeys(ctx, kube, &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()),
+	writersOfSecret := func(ctx context.Context, s client.Object) []reconcile.Request {
+		return setup.ListKeys(ctx, mgr.GetClient(), &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()),
 			client.MatchingFields{index.IntegrationBySecret: s.GetName()})
 	}
+	return child.Setup(mgr, o, Kind, setup.WatchSecrets(writersOfSecret))
 }
 
 // integrations implements child.Items.
@@ -67,7 +62,7 @@ type integrations struct {
 	mg   *v1alpha1.Integration
 	// secret is the Secret for the webhook. Want reads it.
 	secret *secret
-	// replaced is the integration that is replaced because it has another kind.
+	// replaced is the integration that has another kind. Check sets it, and Create reports it.
 	replaced *child.Item
 }
 
@@ -97,7 +92,8 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 		if s.ownedByOther {
 			return false, n.secretConflict()
 		}
-		return own != nil && s.webhookOf != fmt.Sprint(own.ID), nil
+		webhookNeverStored := own != nil && s.webhookOf != fmt.Sprint(own.ID)
+		return webhookNeverStored, nil
 	}
 	id := fmt.Sprint(own.ID)
 	contentDeleted := !s.complete && s.webhookOf == id
@@ -108,7 +104,7 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
 			n.mg.SecretName())
 	}
-	if own.Detail != n.mg.Spec.ForProvider.Kind {
+	if kindOnServer := own.Detail; kindOnServer != n.mg.Spec.ForProvider.Kind {
 		n.replaced = own
 	}
 	return !s.complete || n.replaced != nil, nil

@@ -18,6 +18,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
 
+// This file writes the Secret with an Integration's webhook. The server shows the webhook only
+// once, so Prepare reserves the Secret before the create, and writeWebhook fills it afterwards.
+
 // Keys of the Secret's data.
 const (
 	keyURL = "url"
@@ -93,9 +96,8 @@ func (n *integrations) writeWebhook(ctx context.Context, i *terdut.NewIntegratio
 	o := n.secret.object.DeepCopy()
 	o.Data = map[string][]byte{keyURL: []byte(i.URL), keyKey: []byte(i.Key)}
 	metav1.SetMetaDataAnnotation(&o.ObjectMeta, annotationWebhook, fmt.Sprint(i.ID))
-	return retry.OnError(retry.DefaultBackoff, func(err error) bool { return !kerrors.IsConflict(err) && ctx.Err() == nil }, func() error {
-		return n.patch(ctx, n.secret.object, o.DeepCopy())
-	})
+	retriable := func(err error) bool { return !kerrors.IsConflict(err) && ctx.Err() == nil }
+	return retry.OnError(retry.DefaultBackoff, retriable, func() error { return n.patch(ctx, n.secret.object, o.DeepCopy()) })
 }
 
 // patch updates a Secret if it still has the version that was read.

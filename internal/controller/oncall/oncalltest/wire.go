@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -25,8 +24,8 @@ import (
 // the provider would retry other errors for 30 seconds to store a key.
 var errKilled error = kerrors.NewForbidden(schema.GroupResource{}, "", errors.New("the provider was killed"))
 
-// Late is the header of responses that arrive too late. The provider gets a timeout at once
-// instead.
+// Late is a header that tests add to a response to simulate a timeout without waiting. The Wire
+// discards such a response, and returns context.DeadlineExceeded.
 const Late = "Late"
 
 // A Wire forwards the requests of the provider to the on-call server and the API server. It counts
@@ -35,7 +34,7 @@ type Wire struct {
 	base http.RoundTripper
 
 	writes atomic.Int64
-	// killAt is the number of the last write, or 0.
+	// killAt is the number of the write that kills the provider, or 0. All later writes fail.
 	killAt int
 
 	mu   sync.Mutex
@@ -76,10 +75,11 @@ func (w *Wire) write(do func() error) error {
 		return errKilled
 	}
 	w.writes.Add(1)
-	if err := do(); !w.Dead() {
-		return err
+	err := do()
+	if w.Dead() {
+		return errKilled // The write took effect, but the provider does not learn that.
 	}
-	return errKilled
+	return err
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -150,18 +150,4 @@ func (r *Recorder) All() []event.Event {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.events)
-}
-
-// Has reports whether an event has a reason.
-func (r *Recorder) Has(reason event.Reason) bool {
-	return slices.ContainsFunc(r.All(), func(e event.Event) bool { return e.Reason == reason })
-}
-
-// Once fails unless an event, for example "Warning Conflict", was recorded exactly once.
-func (r *Recorder) Once(t *testing.T, want string) {
-	t.Helper()
-	found := slices.DeleteFunc(r.All(), func(e event.Event) bool { return fmt.Sprintf("%s %s", e.Type, e.Reason) != want })
-	if len(found) != 1 {
-		t.Errorf("want event %q once, got it %d times in %v", want, len(found), r.All())
-	}
 }

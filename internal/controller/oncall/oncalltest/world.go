@@ -51,9 +51,6 @@ type World struct {
 	// Kube is the cluster as its users see it.
 	Kube client.WithWatch
 
-	// GracePeriod is setup.OutageTracker.GracePeriod. It takes effect with the next Start.
-	GracePeriod time.Duration
-
 	// Wire, Manager and Options belong to the provider that runs now.
 	Wire    *Wire
 	Manager ctrl.Manager
@@ -78,14 +75,14 @@ func New(t *testing.T) *World {
 	w.must(errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)))
 	// The default tracker also keeps managedFields, which makes each write many times as expensive.
 	tracker := clienttesting.NewObjectTracker(scheme, serializer.NewCodecFactory(scheme).UniversalDecoder())
-	b := fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(tracker).
-		WithStatusSubresource(&v1alpha1.Bootstrap{}, &v1alpha1.Team{}, &v1alpha1.ProviderConfig{}).
-		WithIndex(&v1alpha1.Team{}, connect.IndexConfig, connect.ConfigKeyOf).
-		WithIndex(&v1alpha1.ProviderConfig{}, index.ConfigByBootstrap, index.Of(&v1alpha1.ProviderConfig{})[index.ConfigByBootstrap]).
-		WithIndex(&v1alpha1.Bootstrap{}, index.BootstrapBySecret, index.Of(&v1alpha1.Bootstrap{})[index.BootstrapBySecret]).
-		WithIndex(&v1alpha1.Integration{}, index.IntegrationBySecret, index.Of(&v1alpha1.Integration{})[index.IntegrationBySecret])
-	for _, o := range []client.Object{&v1alpha1.EscalationPolicy{}, &v1alpha1.DeadmanSwitch{}, &v1alpha1.Integration{}} {
-		b = b.WithStatusSubresource(o).WithIndex(o, index.ChildByTeam, index.TeamNameOf)
+	b := fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(tracker)
+	for _, kind := range []client.Object{
+		&v1alpha1.ProviderConfig{}, &v1alpha1.Bootstrap{}, &v1alpha1.Team{}, &v1alpha1.EscalationPolicy{}, &v1alpha1.DeadmanSwitch{}, &v1alpha1.Integration{},
+	} {
+		b = b.WithStatusSubresource(kind)
+		for name, keys := range index.Of(kind) {
+			b = b.WithIndex(kind, name, keys)
+		}
 	}
 	w.Server, w.Kube = s, b.Build()
 	w.Start()
@@ -108,7 +105,7 @@ func (w *World) Start() {
 	w.Options = setup.Options{
 		Options:      controller.Options{Logger: logging.NewNopLogger(), Features: &feature.Flags{}},
 		Timeout:      time.Minute,
-		ControlPlane: "here", Secrets: secrets, Terdut: clients, Credentials: store, Outages: &setup.OutageTracker{GracePeriod: w.GracePeriod},
+		ControlPlane: "here", Secrets: secrets, Terdut: clients, Credentials: store, Outages: &setup.OutageTracker{},
 		Oncall: connect.NewOncall(kube, secrets, store, clients, nil),
 	}
 	w.Options.Features.Enable(feature.EnableBetaManagementPolicies)

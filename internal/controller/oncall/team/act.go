@@ -54,7 +54,7 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 		if err := cl.RenameTeam(ctx, cred.TeamID, name); err != nil {
 			return err
 		}
-		e.Event(mg, reasonRenamed, "renamed team %d from %q to %q", cred.TeamID, e.plan.own.Name, name)
+		e.Event(mg, reasonRenamed, "renamed team %d from %q to %q", cred.TeamID, e.plan.team.Name, name)
 		t, err := cl.Team(ctx, cred.TeamID)
 		if err != nil {
 			return err
@@ -62,7 +62,7 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 		e.setTeam(name, t)
 		return e.store.Save(ctx, cred)
 	case storeTeam:
-		e.setTeam(name, e.plan.own)
+		e.setTeam(name, e.plan.team)
 		return e.store.Save(ctx, cred)
 	case deleteAccount:
 		return e.deleteAccount(ctx, mg)
@@ -73,20 +73,19 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 		}
 		e.Event(mg, reasonAccount, "created service account %d of team %d", n.ID, cred.TeamID)
 		cred.SetKey(n.ID, n.Key, trigger(mg))
-		return e.store.SaveKey(ctx, cred)
+		return e.store.SaveWithRetry(ctx, cred)
 	case createKey:
 		return e.createKey(ctx, mg)
 	case revokeKeys:
 		return e.revokeKeys(ctx, mg)
 	case setGroups:
-		if err := cl.WithToken(cred.Token).SetTeamGroups(ctx, cred.TeamID, e.plan.member, e.plan.owner); err != nil {
+		if err := cl.WithToken(cred.Token).SetTeamGroups(ctx, cred.TeamID, e.plan.memberGroup, e.plan.ownerGroup); err != nil {
 			return err
 		}
 		e.Event(mg, reasonGroups, "set the OIDC groups of team %d", cred.TeamID)
-		if e.plan.own.HidesGroups {
+		if e.plan.team.HidesGroups {
 			return e.storeGroups(ctx, mg)
 		}
-		return nil
 	}
 	return nil
 }
@@ -95,24 +94,27 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 // next reconcile finds the team after an interruption.
 func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 	cred, name := e.cred, nameOf(mg)
-	end, ok := e.creates.Start(e.server.Endpoint + " " + identity.Folded(name))
+	unlock, ok := e.locks.TryLock(e.server.Endpoint + " " + identity.Folded(name))
 	if !ok {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a team with the name %q", name)
 	}
-	defer end()
+	defer unlock()
 	firstAttempt := cred.PendingTeamName != name
 	if firstAttempt {
 		// Another object may have created it since Observe. A name that differs only in case counts
 		// as taken, because some servers ignore case: after an interruption, that team would look
 		// like the result of this create.
 		for _, n := range slices.Compact([]string{name, identity.Folded(name)}) {
-			if t, err := e.server.Client.FindTeam(ctx, n); err != nil {
+			t, err := e.server.Client.FindTeam(ctx, n)
+			if err != nil {
 				return err
-			} else if t != nil {
+			}
+			if t != nil {
 				return report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, t.Name)
 			}
 		}
-		cred.TeamID, cred.TeamName, cred.TeamNameOnServer, cred.PendingTeamName = 0, "", "", name
+		cred.PendingTeamName = name
+		cred.TeamID, cred.TeamName, cred.TeamNameOnServer = 0, "", ""
 		cred.ClearAccount()
 		e.setServer()
 		if err := e.store.Save(ctx, cred); err != nil {
@@ -131,9 +133,9 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 		}
 		return err
 	}
-	e.plan.own = t
+	e.plan.team = t // The step setGroups needs it.
 	e.setTeam(name, t)
-	if err := e.store.SaveKey(ctx, cred); err != nil {
+	if err := e.store.SaveWithRetry(ctx, cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonCreated, "created team %d %q", t.ID, t.Name)
@@ -143,19 +145,19 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 // takeOver stores that an existing team belongs to the object, unless another object has taken it
 // over since Observe.
 func (e *external) takeOver(ctx context.Context, mg *v1alpha1.Team) error {
-	t := e.plan.own
-	end, ok := e.creates.Start(fmt.Sprintf("%s #%d", e.server.Endpoint, t.ID))
+	t := e.plan.team
+	unlock, ok := e.locks.TryLock(fmt.Sprintf("%s #%d", e.server.Endpoint, t.ID))
 	if !ok {
 		return report.Stopped(v1alpha1.ReasonConflict, "another object takes over team %d", t.ID)
 	}
-	defer end()
+	defer unlock()
 	if other, err := e.otherOwner(ctx, mg, t.ID); err != nil {
 		return err
 	} else if other != "" {
 		return report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", t.ID, other)
 	}
 	e.setTeam(t.Name, t)
-	if err := e.store.SaveKey(ctx, e.cred); err != nil {
+	if err := e.store.SaveWithRetry(ctx, e.cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonTaken, "took over team %d %q", t.ID, t.Name)
@@ -168,7 +170,8 @@ func (e *external) setTeam(name string, t *terdut.Team) {
 	if cred.TeamID == 0 {
 		cred.Incarnation = string(uuid.NewUUID()) // It distinguishes a recreated team with the same id.
 	}
-	cred.TeamID, cred.TeamName, cred.TeamNameOnServer, cred.PendingTeamName = t.ID, name, t.Name, ""
+	cred.TeamID, cred.TeamName, cred.TeamNameOnServer = t.ID, name, t.Name
+	cred.PendingTeamName = ""
 	e.setServer()
 }
 
@@ -191,13 +194,15 @@ func (e *external) setServer() {
 	if cred.Endpoint != s.Endpoint {
 		cred.Token, cred.RetiredToken = "", ""
 	}
-	cred.Endpoint, cred.CABundle, cred.Server, cred.InstanceKeyOwner, cred.Config = s.Endpoint, s.CABundle, s.ID, s.InstanceKeyOwner, configOf(s)
+	cred.Endpoint, cred.CABundle, cred.Server = s.Endpoint, s.CABundle, s.ID
+	cred.InstanceKeyOwner, cred.Config = s.InstanceKeyOwner, configOf(s)
 }
 
-// createKey creates and stores a key of the account. The previous one is revoked later.
+// createKey creates and stores a key of the account. The previous key is then "retired": it
+// works until revokeKeys revokes it.
 func (e *external) createKey(ctx context.Context, mg *v1alpha1.Team) error {
 	cred, cl, account := e.cred, e.server.Client, e.facts.account.ID
-	// The credential can store only one previous key.
+	// The credential can store only one retired key, so revoke that of the last rotation first.
 	if err := e.revoke(ctx, mg, account, cred.RetiredKeyID); err != nil {
 		return err
 	}
@@ -210,7 +215,7 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Team) error {
 	}
 	e.Event(mg, reasonKey, "created key %d of service account %d", k.ID, account)
 	cred.SetKey(account, *k, trigger(mg))
-	return e.store.SaveKey(ctx, cred)
+	return e.store.SaveWithRetry(ctx, cred)
 }
 
 // revokeKeys revokes all keys of the account except the stored one, after it has verified that the
@@ -249,13 +254,10 @@ func (e *external) revoke(ctx context.Context, mg *v1alpha1.Team, account, key i
 		return nil
 	}
 	err := e.server.Client.DeleteServiceAccountKey(ctx, account, key)
-	if terdut.IsNotFound(err) {
-		return nil
-	}
 	if err == nil {
 		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", key, account)
 	}
-	return err
+	return terdut.IgnoreNotFound(err)
 }
 
 // deleteAccount deletes the service account. If the server cannot do that, it revokes all known
@@ -265,6 +267,7 @@ func (e *external) deleteAccount(ctx context.Context, mg *v1alpha1.Team) error {
 	err := e.server.Client.DeleteServiceAccount(ctx, id)
 	if err == nil {
 		e.Event(mg, reasonDeletedAccount, "deleted service account %d", id)
+		return nil
 	}
 	if !terdut.IsUnsupported(err) && !terdut.IsNotFound(err) {
 		return err

@@ -7,8 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 	"github.com/ryuvia/provider-terdut/internal/connect"
@@ -35,65 +33,75 @@ const (
 
 // A plan has the changes for a Team.
 type plan struct {
-	// own is the team of the object, nil if it must be created.
-	own   *terdut.Team
+	// team is the team of the object, nil if it must be created.
+	team  *terdut.Team
 	steps []step
 	// recreateReason is set if the team existed before and must be created again.
 	recreateReason string
-	// member and owner are the OIDC groups to set, or nil to keep the current ones.
-	member, owner *string
+	// memberGroup and ownerGroup are the OIDC groups to set, or nil to keep the current ones.
+	memberGroup, ownerGroup *string
 }
 
 // decide returns the plan for a Team, or a StopError if a user must act first.
-func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (p plan, err error) {
-	if p.own, err = findOwnTeam(mg, cred, s, f); err != nil {
-		return p, err
+func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (plan, error) {
+	team, err := findOwnTeam(mg, cred, s, f)
+	if err != nil {
+		return plan{}, err
 	}
 	name := nameOf(mg)
-	nameUpToDate := p.own != nil && hasName(cred, p.own, name)
-	for _, t := range f.teams {
-		if nameUpToDate || t.Name != name {
-			continue
+	needsName := team == nil || !hasName(cred, team, name)
+	for _, other := range f.teams {
+		if needsName && other.Name == name {
+			hint := ""
+			if team == nil {
+				hint = fmt.Sprintf(", or set the external name to %d to take the team over", other.ID)
+			}
+			return plan{}, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName%s", other.ID, name, hint)
 		}
-		if p.own == nil {
-			return p, report.Stopped(v1alpha1.ReasonConflict,
-				"team %d already has the name %q: choose another displayName, or set the external name to %d to take the team over", t.ID, name, t.ID)
-		}
-		return p, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, name)
 	}
 
+	p := plan{team: team}
 	addIf := func(needed bool, s step) {
 		if needed {
 			p.steps = append(p.steps, s)
 		}
 	}
-	team, account := p.own, f.account
-	if account != nil && (team == nil || account.TeamID != team.ID) {
-		// Its team was deleted. Delete the account first, because createTeam forgets its keys.
-		p.steps, account = append(p.steps, deleteAccount), nil
-	}
+	// Delete the account of a deleted team first, because createTeam forgets the ids of its keys.
+	hasAccount := f.account != nil && team != nil && f.account.TeamID == team.ID
+	addIf(f.account != nil && !hasAccount, deleteAccount)
+
 	if team == nil {
-		switch {
-		case cred.TeamID != 0 && serverWasReset(cred, s):
-			p.recreateReason = fmt.Sprintf("the server was reset and has lost team %d", cred.TeamID)
-		case cred.TeamID != 0:
-			p.recreateReason = fmt.Sprintf("team %d was deleted on the server", cred.TeamID)
-		}
-		team = &terdut.Team{}
 		p.steps = append(p.steps, createTeam)
+		p.recreateReason = recreateReason(cred, s)
+		team = &terdut.Team{} // A new team has no groups.
 	} else {
 		addIf(cred.TeamID == 0, takeOverTeam)
-		addIf(!nameUpToDate, renameTeam)
-		addIf(cred.TeamID != 0 && nameUpToDate && !credentialUpToDate(cred, s, name, team), storeTeam)
+		addIf(needsName, renameTeam)
+		storedByOtherStep := cred.TeamID == 0 || needsName
+		addIf(!storedByOtherStep && !credentialUpToDate(cred, s, name, team), storeTeam)
 	}
-	addIf(account == nil, createAccount)
-	needsNewKey := account != nil && (!f.keyWorks || cred.Trigger != trigger(mg))
-	addIf(needsNewKey, createKey)
-	hasUnusedKeys := account != nil && (cred.RetiredKeyID != 0 || len(f.keys) > 1)
-	addIf(needsNewKey || hasUnusedKeys, revokeKeys)
-	p.member, p.owner = groups(mg, cred, team)
-	addIf(p.member != nil || p.owner != nil, setGroups)
+
+	addIf(!hasAccount, createAccount)
+	if hasAccount {
+		needsNewKey := !f.keyWorks || cred.Trigger != trigger(mg)
+		hasUnusedKeys := cred.RetiredKeyID != 0 || len(f.keys) > 1
+		addIf(needsNewKey, createKey)
+		addIf(needsNewKey || hasUnusedKeys, revokeKeys)
+	}
+	p.memberGroup, p.ownerGroup = groupsToSet(mg, cred, team)
+	addIf(p.memberGroup != nil || p.ownerGroup != nil, setGroups)
 	return p, nil
+}
+
+// recreateReason returns why a missing team is gone, or an empty string if it never existed.
+func recreateReason(cred *credential.Credential, s *connect.Server) string {
+	if cred.TeamID == 0 {
+		return ""
+	}
+	if serverWasReset(cred, s) {
+		return fmt.Sprintf("the server was reset and has lost team %d", cred.TeamID)
+	}
+	return fmt.Sprintf("team %d was deleted on the server", cred.TeamID)
 }
 
 // hasName reports whether a team has a name, or the form in which the server has stored that name.
@@ -111,26 +119,22 @@ func serverWasReset(cred *credential.Credential, s *connect.Server) bool {
 // findOwnTeam returns the team of the object, or nil. It returns a StopError if the team with the
 // stored id may have another owner.
 func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
-	// Only the provider creates an account with this name, so the team with the account is the one
-	// of this object.
-	hasOwnAccount := f.account != nil && f.account.TeamID == cred.TeamID
-	ref := identity.Reference{ID: cred.TeamID, Name: cred.TeamNameOnServer, TrustID: hasOwnAccount}
-	// Return if no team on this server can belong to the object. Otherwise, complete the reference.
-	switch {
-	case cred.TeamID != 0 && serverWasReset(cred, s):
+	if cred.TeamID != 0 && serverWasReset(cred, s) {
 		return nil, nil
-	case cred.TeamID != 0 && cred.Endpoint != s.Endpoint && !hasOwnAccount:
+	}
+	// The name of the account is unique to this object. So the account proves that the stored id
+	// still refers to the object's team, even at another endpoint.
+	hasOwnAccount := f.account != nil && f.account.TeamID == cred.TeamID
+	if cred.TeamID != 0 && cred.Endpoint != s.Endpoint && !hasOwnAccount {
 		return nil, report.Stopped(v1alpha1.ReasonServerChanged,
 			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
 			s.Endpoint, cred.TeamID, cred.Endpoint)
-	case cred.PendingTeamName != "":
+	}
+	id, _ := candidateID(mg, cred) // gather has reported an invalid external name.
+	chosenByUser := id != cred.TeamID
+	ref := identity.Reference{ID: id, Name: cred.TeamNameOnServer, TrustID: hasOwnAccount || chosenByUser}
+	if cred.PendingTeamName != "" {
 		ref.Unfinished = &identity.Item{Name: cred.PendingTeamName}
-	case cred.TeamID == 0 && meta.WasDeleted(mg):
-		return nil, nil
-	case cred.TeamID == 0:
-		// A user can set the external name to let the object take over a team.
-		ref.ID, _ = identity.ExternalID(mg)
-		ref.TrustID = true
 	}
 	items := make([]identity.Item, len(f.teams))
 	for i, t := range f.teams {
@@ -140,19 +144,17 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 	if err != nil {
 		return nil, report.Stopped(v1alpha1.ReasonConflict, "teams: %s", err)
 	}
-	if own != nil && f.managedBy[own.ID] != "" {
-		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
+	if own == nil && f.team(cred.TeamID) != nil {
+		return nil, report.Stopped(v1alpha1.ReasonConflict,
+			"team %d has another name than before and no service account of this object: it may have another owner", cred.TeamID)
 	}
-	for i, t := range f.teams {
-		switch {
-		case own != nil && t.ID == own.ID:
-			return &f.teams[i], nil
-		case own == nil && t.ID == cred.TeamID:
-			return nil, report.Stopped(v1alpha1.ReasonConflict,
-				"team %d has another name than before and no service account of this object: it may have another owner", t.ID)
-		}
+	if own == nil {
+		return nil, nil
 	}
-	return nil, nil
+	if other := f.managedBy[own.ID]; other != "" {
+		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, other)
+	}
+	return f.team(own.ID), nil
 }
 
 // credentialUpToDate reports whether the credential has the current team and config.
@@ -176,16 +178,17 @@ func configOf(s *connect.Server) credential.Owner {
 // the server does not return them.
 const annotationGroups = "oncall.terdut.ryuvia.com/oidc-groups"
 
-// groups returns the OIDC groups to set, or nil if the team has them. It does not change groups
-// that are not in the spec.
-func groups(mg *v1alpha1.Team, cred *credential.Credential, t *terdut.Team) (member, owner *string) {
+// groupsToSet returns the OIDC groups to set, or nil if the team has them. It does not change
+// groups that are not in the spec.
+func groupsToSet(mg *v1alpha1.Team, cred *credential.Credential, t *terdut.Team) (member, owner *string) {
 	o := mg.Spec.ForProvider.OIDC
-	switch {
-	case o == nil:
+	if o == nil {
 		return nil, nil
-	case t.HidesGroups && mg.GetAnnotations()[annotationGroups] == encodeGroups(cred, o):
-		return nil, nil
-	case t.HidesGroups:
+	}
+	if t.HidesGroups {
+		if mg.GetAnnotations()[annotationGroups] == encodeGroups(cred, o) {
+			return nil, nil
+		}
 		return o.MemberGroup, o.OwnerGroup
 	}
 	member, owner = cmp.Or(o.MemberGroup, &t.MemberGroup), cmp.Or(o.OwnerGroup, &t.OwnerGroup)

@@ -29,8 +29,10 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.Exter
 	if err == nil {
 		return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
 	}
-	if configDeleted && unreachable(err) && e.shouldStopWaiting() {
-		// The provider config is deleted too, so the server may never be reachable again.
+	// If the provider config is deleted too, the server may never be reachable again. Orphan the team
+	// after the grace period, or at once if there is no key to connect with.
+	noKey := e.configErr != nil
+	if configDeleted && unreachable(err) && (noKey || e.outages.GracePeriodExpired(e.cred.Endpoint)) {
 		e.Orphaned(mg, err)
 		return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
 	}
@@ -38,20 +40,13 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.Exter
 	return managed.ExternalDelete{}, err
 }
 
-// shouldStopWaiting reports whether the provider has no way to connect to the server, or the server
-// has been unreachable for the whole grace period.
-func (e *external) shouldStopWaiting() bool {
-	return e.configErr != nil || e.outages.GracePeriodExpired(e.cred.Endpoint)
-}
-
 // unreachable reports whether the provider cannot use the server: it does not respond, does not
 // accept the key, or the provider config is not usable.
 func unreachable(err error) bool {
-	noResponse := terdut.IsUnavailable(err) || terdut.IsNotAPI(err)
 	keyRefused := terdut.IsUnauthorized(err) || terdut.IsForbidden(err)
 	r := connect.ReasonOf(err, "")
 	configUnusable := r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady || r == v1alpha1.ReasonServerChanged
-	return noResponse || keyRefused || configUnusable
+	return terdut.IsUnreachable(err) || keyRefused || configUnusable
 }
 
 // connectForDelete sets the server for the deletion. If the provider config is not usable, it uses
@@ -80,7 +75,7 @@ func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) erro
 		return nil // The team is gone, and its id may belong to another team now.
 	}
 	// The first pass deletes. The second verifies the result, and deletes again whatever is left.
-	for pass := range 2 {
+	for _, verifying := range []bool{false, true} {
 		if err := e.gather(ctx, mg); err != nil {
 			return err
 		}
@@ -90,8 +85,9 @@ func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) erro
 		} else if err != nil {
 			return err
 		}
-		keysRevoked := pass > 0 && !e.facts.keyWorks && len(e.facts.keys) == 0
-		if own == nil && (e.facts.account == nil || keysRevoked) {
+		keysRevoked := verifying && !e.facts.keyWorks && len(e.facts.keys) == 0
+		accountDone := e.facts.account == nil || keysRevoked
+		if own == nil && accountDone {
 			return nil
 		}
 		if own != nil {
@@ -134,7 +130,7 @@ func (e *external) deleteTeam(ctx context.Context, mg *v1alpha1.Team, t *terdut.
 	return nil
 }
 
-// hasChildren reports whether other objects refer to the Team.
+// hasChildren reports whether a policy, switch or integration refers to the Team.
 func (e *external) hasChildren(ctx context.Context, mg *v1alpha1.Team) (bool, error) {
 	for _, l := range []resource.ManagedList{&v1alpha1.EscalationPolicyList{}, &v1alpha1.DeadmanSwitchList{}, &v1alpha1.IntegrationList{}} {
 		if err := e.kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {

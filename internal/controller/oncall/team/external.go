@@ -17,7 +17,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// external reconciles one Team once.
+// external reconciles one Team once. Observe reads the facts from the server and decides on a plan.
+// Create and Update both run the steps of that plan.
 type external struct {
 	*connector
 
@@ -42,19 +43,19 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 	if setup.OnlyObserves(mg) {
 		return e.observeOnly(ctx, mg)
 	}
-	err := e.gather(ctx, mg)
-	if err == nil {
-		e.plan, err = decide(mg, e.cred, e.server, e.facts)
-	}
-	if err != nil {
+	if err := e.gather(ctx, mg); err != nil {
 		return e.Problem(mg, err)
 	}
-	if e.plan.own == nil {
+	var err error
+	if e.plan, err = decide(mg, e.cred, e.server, e.facts); err != nil {
+		return e.Problem(mg, err)
+	}
+	if e.plan.team == nil {
 		e.Creating(mg)
 		return report.Absent, nil
 	}
 	if e.cred.TeamID != 0 {
-		// Users can change the annotation, but not the credential.
+		// Restore the external name from the credential, in case a user has changed it.
 		if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(e.cred.TeamID, 10)); err != nil {
 			return managed.ExternalObservation{}, err
 		}
@@ -90,10 +91,7 @@ func (e *external) observedTeam(ctx context.Context, mg *v1alpha1.Team) (*terdut
 		return e.server.Client.FindTeam(ctx, nameOf(mg))
 	}
 	t, err := e.server.Client.Team(ctx, id)
-	if terdut.IsNotFound(err) {
-		return nil, nil
-	}
-	return t, err
+	return t, terdut.IgnoreNotFound(err)
 }
 
 func (e *external) Create(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalCreation, error) {

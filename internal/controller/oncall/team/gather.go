@@ -11,6 +11,7 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
+	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 )
 
@@ -29,87 +30,112 @@ type facts struct {
 	keyWorks bool
 }
 
-// gather reads the facts from the server.
+// team returns the candidate with an id, or nil.
+func (f facts) team(id int64) *terdut.Team {
+	if i := slices.IndexFunc(f.teams, func(t terdut.Team) bool { return t.ID == id }); i >= 0 {
+		return &f.teams[i]
+	}
+	return nil
+}
+
+// gather reads e.facts from the server. It searches with the id and the names in e.cred, the Secret
+// that stores what the provider has created for this Team.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.Team) error {
 	e.facts = facts{managedBy: map[int64]string{}}
-	if err := e.gatherAccount(ctx, mg); err != nil {
-		return err
-	}
-	return e.gatherTeams(ctx, mg)
-}
-
-// gatherAccount reads the service account and its keys.
-func (e *external) gatherAccount(ctx context.Context, mg *v1alpha1.Team) (err error) {
-	c, cl, f := e.cred, e.server.Client, &e.facts
-	if c.TeamID == 0 {
-		return nil
-	}
-	if f.account, err = cl.FindServiceAccount(ctx, accountName(mg, c.TeamID)); f.account == nil {
-		return err
-	}
-	if f.keys, err = cl.ServiceAccountKeys(ctx, f.account.ID); err != nil && !terdut.IsUnsupported(err) {
-		return err
-	}
-	// Only send the key to the endpoint that it was created for.
-	if c.Complete() && c.Endpoint == e.server.Endpoint && c.ServiceAccountID == f.account.ID {
-		if err = cl.WithToken(c.Token).Verify(ctx); err != nil && !terdut.IsUnauthorized(err) {
+	if e.cred.TeamID != 0 {
+		if err := e.gatherAccount(ctx, mg); err != nil {
 			return err
 		}
-		f.keyWorks = err == nil
+		return e.gatherTeams(ctx, mg)
+	}
+	// The object has no team yet. It must not take over the team of another object.
+	if err := e.gatherTeams(ctx, mg); err != nil {
+		return err
+	}
+	for _, t := range e.facts.teams {
+		owner, err := e.otherOwner(ctx, mg, t.ID)
+		if err != nil {
+			return err
+		}
+		e.facts.managedBy[t.ID] = owner
 	}
 	return nil
 }
 
-// gatherTeams reads the teams that can be the one of the object: those with its id, its previous
-// name or its new one.
-func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team) (err error) {
-	c, cl, f := e.cred, e.server.Client, &e.facts
-	id, names, deleted := c.TeamID, []string(nil), meta.WasDeleted(mg)
-	switch {
-	case c.PendingTeamName != "": // A create was interrupted. The server may have lower-cased the name.
-		names = []string{c.PendingTeamName, identity.Folded(c.PendingTeamName)}
-	case id != 0:
-		names = []string{c.TeamNameOnServer}
-	case !deleted: // A user can set the external name to take over a team.
-		if id, err = identity.ExternalID(mg); err != nil {
+// gatherAccount reads the service account and its keys, and verifies the stored key.
+func (e *external) gatherAccount(ctx context.Context, mg *v1alpha1.Team) error {
+	cred, cl := e.cred, e.server.Client
+	account, err := cl.FindServiceAccount(ctx, accountName(mg, cred.TeamID))
+	if err != nil || account == nil {
+		return err
+	}
+	keys, err := cl.ServiceAccountKeys(ctx, account.ID)
+	if err != nil && !terdut.IsUnsupported(err) {
+		return err
+	}
+	e.facts.account, e.facts.keys = account, keys
+	// Only send the key to the endpoint that it was created for.
+	if cred.Complete() && cred.Endpoint == e.server.Endpoint && cred.ServiceAccountID == account.ID {
+		err := cl.WithToken(cred.Token).Verify(ctx)
+		if err != nil && !terdut.IsUnauthorized(err) {
 			return err
 		}
+		e.facts.keyWorks = err == nil
 	}
-	if name := nameOf(mg); !deleted && (c.TeamID == 0 || c.TeamName != name) {
-		names = append(names, name)
+	return nil
+}
+
+// gatherTeams reads the candidates for the object's team: first by name, then by id.
+func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team) error {
+	id, err := candidateID(mg, e.cred)
+	if err != nil {
+		return err
 	}
-	known := func(id int64) bool {
-		return slices.ContainsFunc(f.teams, func(t terdut.Team) bool { return t.ID == id })
+	for _, name := range candidateNames(mg, e.cred) {
+		t, err := e.server.Client.FindTeam(ctx, name)
+		if terdut.IsAmbiguous(err) && e.cred.TeamID != 0 {
+			continue // Several teams have this name. The stored id selects one below.
+		}
+		if err != nil {
+			return err
+		}
+		if t != nil && e.facts.team(t.ID) == nil {
+			e.facts.teams = append(e.facts.teams, *t)
+		}
+	}
+	if id == 0 || e.facts.team(id) != nil {
+		return nil
+	}
+	t, err := e.server.Client.Team(ctx, id)
+	if err == nil {
+		e.facts.teams = append(e.facts.teams, *t)
+	}
+	return terdut.IgnoreNotFound(err)
+}
+
+// candidateID returns the stored id of the team, or 0. If the object has not created a team, a user
+// can set the external name to the id of a team to take over.
+func candidateID(mg *v1alpha1.Team, cred *credential.Credential) (int64, error) {
+	if cred.TeamID != 0 || cred.PendingTeamName != "" || meta.WasDeleted(mg) {
+		return cred.TeamID, nil
+	}
+	return identity.ExternalID(mg)
+}
+
+// candidateNames returns the stored name of the team, and the name in the spec if that is new.
+func candidateNames(mg *v1alpha1.Team, cred *credential.Credential) []string {
+	var names []string
+	if cred.PendingTeamName != "" { // A create was interrupted. The server may have lower-cased the name.
+		names = []string{cred.PendingTeamName, identity.Folded(cred.PendingTeamName)}
+	} else if cred.TeamID != 0 {
+		names = []string{cred.TeamNameOnServer}
+	}
+	nameIsNew := cred.TeamID == 0 || cred.TeamName != nameOf(mg)
+	if nameIsNew && !meta.WasDeleted(mg) {
+		names = append(names, nameOf(mg))
 	}
 	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		t, err := cl.FindTeam(ctx, name)
-		resolvedByID := c.TeamID != 0 && terdut.IsAmbiguous(err)
-		if err != nil && !resolvedByID {
-			return err
-		}
-		if t != nil && !known(t.ID) {
-			f.teams = append(f.teams, *t)
-		}
-	}
-	if id != 0 && !known(id) {
-		t, err := cl.Team(ctx, id)
-		if err != nil && !terdut.IsNotFound(err) {
-			return err
-		}
-		if err == nil {
-			f.teams = append(f.teams, *t)
-		}
-	}
-	if c.TeamID != 0 {
-		return nil
-	}
-	for _, t := range f.teams {
-		if f.managedBy[t.ID], err = e.otherOwner(ctx, mg, t.ID); err != nil {
-			return err
-		}
-	}
-	return nil
+	return slices.Compact(names)
 }
 
 // otherOwner returns the name of another Team object that manages a team, or an empty string.

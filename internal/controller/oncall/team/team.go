@@ -2,9 +2,9 @@
 // whose API key cannot access other teams.
 //
 // Each reconcile reads what the server has (gather) and compares it with the spec (decide). The
-// result is a list of steps. After an interruption, the next reconcile decides again. The
-// credential in the provider's namespace stores the name of the team before the create, and its id
-// afterwards.
+// result is a list of steps (act). After an interruption, the next reconcile decides again. The
+// credential, a Secret in the provider's namespace, stores the name of the team before the create,
+// and its id and API key afterwards.
 //
 //	the credential has      the server has           steps
 //	nothing                 no team with the name    create team and account
@@ -16,18 +16,22 @@ package team
 
 import (
 	"context"
-	"errors"
+	"slices"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
-	"github.com/ryuvia/provider-terdut/internal/controller/oncall/consent"
+	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
@@ -55,7 +59,7 @@ type connector struct {
 	store   *credential.Store
 	kube    client.Client
 	outages *setup.OutageTracker
-	creates identity.Creates
+	locks   identity.Locks
 }
 
 // Managed returns how Teams are reconciled.
@@ -68,30 +72,75 @@ func Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[*v1alpha1.Team] {
 }
 
 func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Team) (managed.TypedExternalClient[*v1alpha1.Team], error) {
-	cred, err := c.store.Team(ctx, mg)
+	cred, err := c.store.GetOrNew(ctx, credential.OwnerOf(v1alpha1.TeamKind, mg))
 	if err != nil {
 		return nil, err
 	}
-	if cred == nil {
-		cred = credential.New(credential.OwnerOf(v1alpha1.TeamKind, mg))
-	}
-	e := &external{connector: c, cred: cred}
-	pc, err := c.oncall.ConfigOf(ctx, mg)
-	if err == nil {
-		denied, consentErr := consent.Denied(ctx, c.kube, pc, mg.GetNamespace())
-		switch {
-		case consentErr != nil:
-			return nil, consentErr
-		case denied != "" && !meta.WasDeleted(mg):
-			// A Team that is not allowed any more can still delete what it has created.
-			err = connect.WithReason(errors.New(denied), v1alpha1.ReasonRefNotPermitted)
-		default:
-			e.server, err = c.oncall.Server(ctx, pc)
-		}
-	}
+	server, err := c.oncall.Connect(ctx, mg)
 	switch connect.ReasonOf(err, "") {
 	case v1alpha1.ReasonServerNotFound, v1alpha1.ReasonConfigNotReady, v1alpha1.ReasonRefNotPermitted:
-		e.configErr, err = err, nil // Observe reports it, and Delete may succeed without the config.
+		// Observe reports that the provider config is not usable. Delete may succeed without it.
+		return &external{connector: c, cred: cred, server: server, configErr: err}, nil
 	}
-	return e, err
+	return &external{connector: c, cred: cred, server: server}, err
+}
+
+// watches finds the Teams that depend on a changed object.
+type watches struct {
+	kube   client.Reader
+	store  *credential.Store
+	oncall *connect.Oncall
+}
+
+// bootstraps reconciles the Teams that use the key of a Bootstrap.
+func (w watches) bootstraps(b *builder.Builder) {
+	b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
+		var rs []reconcile.Request
+		byBootstrap := client.MatchingFields{index.ConfigByBootstrap: o.GetName()}
+		for _, pc := range setup.ListKeys(ctx, w.kube, &v1alpha1.ProviderConfigList{}, client.InNamespace(o.GetNamespace()), byBootstrap) {
+			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, pc.Namespace, pc.Name)...)
+		}
+		return rs
+	}))
+}
+
+// namespaces reconciles the Teams of a namespace when its labels change, because a config can
+// select namespaces by labels.
+func (w watches) namespaces(b *builder.Builder) {
+	b.WatchesMetadata(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
+		return setup.ListKeys(ctx, w.kube, &v1alpha1.TeamList{}, client.InNamespace(o.GetName()))
+	}), builder.WithPredicates(predicate.LabelChangedPredicate{}))
+}
+
+// ofSecret returns the Team whose credential is in a Secret, and the Teams of the configs that read
+// their key from it.
+func (w watches) ofSecret(ctx context.Context, s client.Object) []reconcile.Request {
+	var rs []reconcile.Request
+	if kind, n, ok := w.store.OwnerOfSecret(s); ok && kind == v1alpha1.TeamKind {
+		rs = append(rs, reconcile.Request{NamespacedName: n})
+	}
+	key := client.ObjectKeyFromObject(s)
+	configs := &v1alpha1.ProviderConfigList{}
+	if err := w.kube.List(ctx, configs, client.InNamespace(s.GetNamespace())); err != nil {
+		return rs
+	}
+	for i := range configs.Items {
+		if slices.Contains(w.oncall.Secrets(&configs.Items[i]), key) {
+			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, s.GetNamespace(), configs.Items[i].Name)...)
+		}
+	}
+	clusterConfigs := &v1alpha1.ClusterProviderConfigList{}
+	if err := w.kube.List(ctx, clusterConfigs); err != nil {
+		return rs
+	}
+	for i := range clusterConfigs.Items {
+		if slices.Contains(w.oncall.Secrets(&clusterConfigs.Items[i]), key) {
+			rs = append(rs, w.ofConfig(ctx, connect.KindClusterProviderConfig, "", clusterConfigs.Items[i].Name)...)
+		}
+	}
+	return rs
+}
+
+func (w watches) ofConfig(ctx context.Context, kind, namespace, name string) []reconcile.Request {
+	return setup.ListKeys(ctx, w.kube, &v1alpha1.TeamList{}, client.MatchingFields{connect.IndexConfig: connect.ConfigKey(kind, namespace, name)})
 }

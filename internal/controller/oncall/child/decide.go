@@ -1,0 +1,184 @@
+package child
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
+	"github.com/ryuvia/provider-terdut/internal/controller/index"
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// This file finds the item of an object (its escalation policy, switch or integration on the
+// server) and plans the changes. The external name is the item's id. The binding annotation has
+// what is needed to find the item without that id. Siblings are the other objects of the same kind
+// and Team.
+
+// facts are the state of the server and of the other objects of the Team.
+type facts struct {
+	items []Item
+	// teamGone is true if the server does not have the team.
+	teamGone bool
+	// want is the item that the spec describes. It is empty if the object is being deleted, moves
+	// to another Team or only observes.
+	want     Item
+	siblings []sibling
+}
+
+// ownedBySibling reports whether an item belongs to another object.
+func (f facts) ownedBySibling(i Item) bool {
+	return slices.ContainsFunc(f.siblings, func(s sibling) bool { return s.id == i.ID })
+}
+
+// A plan has the changes for an object.
+type plan struct {
+	want Item
+	// own is the item of the object, nil if there is none.
+	own *Item
+	// create is true if a new item is needed. The object's existing item is deleted first.
+	create bool
+	// update the item.
+	update bool
+	// save the binding and the external name.
+	save bool
+	// forget deletes the object's item, and removes the binding and the external name.
+	forget bool
+}
+
+func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
+	f.items, err = e.items.List(ctx)
+	f.teamGone = terdut.IsNotFound(err)
+	if err != nil && !f.teamGone {
+		return f, err
+	}
+	if f.siblings, err = e.siblingsOf(ctx, mg); err != nil {
+		return f, err
+	}
+	removesItem := e.team.leaving || meta.WasDeleted(mg)
+	if !f.teamGone && !removesItem && !setup.OnlyObserves(mg) {
+		f.want, err = e.items.Want(ctx)
+	}
+	return f, err
+}
+
+// decide returns the plan for an object, or a StopError if a user must act first.
+func (e *external[T]) decide(mg T, f facts) (plan, error) {
+	ref, invalidIDErr := referenceOf(mg, e.team)
+	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
+		// Adopt an identical policy on the server, as if this object had created it.
+		ref.Unfinished = &f.want
+	}
+	own, ambiguousErr := ref.Find(f.items, f.ownedBySibling)
+	// A user may have copied the annotations of another object. Then the item belongs to the older
+	// one.
+	owningSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older && own != nil && s.id == own.ID })
+
+	// No error or conflict blocks a deletion, or a move to another Team.
+	if meta.WasDeleted(mg) || e.team.leaving {
+		if owningSibling >= 0 {
+			own = nil
+		}
+		return plan{own: own, forget: !meta.WasDeleted(mg)}, nil
+	}
+	olderSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older })
+	switch {
+	case f.teamGone:
+		return plan{}, report.Stopped(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
+	case invalidIDErr != nil:
+		return plan{}, invalidIDErr
+	case ambiguousErr != nil:
+		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, ambiguousErr)
+	case e.kind.Single && olderSibling >= 0:
+		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
+			"%s %q is for the same Team and older: a team has one %s", e.Kind, f.siblings[olderSibling].name, e.kind.Noun)
+	case owningSibling >= 0:
+		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
+			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
+			e.kind.Noun, own.ID, f.siblings[owningSibling].name, meta.AnnotationKeyExternalName)
+	}
+	return e.planChanges(mg, f, ref, own)
+}
+
+// planChanges returns the plan that creates, replaces or updates the object's own item.
+func (e *external[T]) planChanges(mg T, f facts, ref identity.Reference, own *Item) (plan, error) {
+	replace, err := e.items.Check(own)
+	if err != nil {
+		return plan{}, err
+	}
+	p := plan{want: f.want, own: own, create: own == nil || replace}
+	if own == nil {
+		err := e.conflict(f)
+		if err != nil && !ref.TrustID {
+			// The team was recreated, so the external name is stale. Remove it first. The next
+			// reconcile reports the conflict, and a user can adopt the item by setting its id.
+			return plan{forget: true}, nil
+		}
+		if err != nil {
+			return plan{}, err
+		}
+		return p, nil
+	}
+	b := bindingOf(mg)
+	p.update = !b.upToDate(p.want, *own)
+	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
+	return p, nil
+}
+
+// conflict returns a StopError if the wanted item cannot be created because of another one.
+func (e *external[T]) conflict(f facts) error {
+	for _, i := range f.items {
+		switch {
+		case e.kind.Single && !f.ownedBySibling(i):
+			return report.Stopped(v1alpha1.ReasonConflict,
+				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s",
+				i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
+		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
+			return report.Stopped(v1alpha1.ReasonConflict,
+				"%s %d already has the name %q; to take it over, set the annotation %s to its id", e.kind.Noun, i.ID, i.Name, meta.AnnotationKeyExternalName)
+		}
+	}
+	return nil
+}
+
+type sibling struct {
+	name string
+	// id of its item, 0 if it has none.
+	id    int64
+	older bool // It was created before the object that is reconciled.
+}
+
+func (e *external[T]) siblingsOf(ctx context.Context, mg T) ([]sibling, error) {
+	var all []sibling
+	for _, key := range []string{e.team.Object.GetName(), index.AnyTeam} {
+		l := e.kind.NewList()
+		if err := e.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.ChildByTeam: key}); err != nil {
+			return nil, fmt.Errorf("cannot list the other objects of the Team: %w", err)
+		}
+		for _, o := range l.GetItems() {
+			if o.GetUID() == mg.GetUID() || setup.OnlyObserves(o) || !index.RefersToTeam(o, e.team.Object) {
+				continue
+			}
+			s := sibling{name: o.GetName(), older: older(o, mg)}
+			if ref, err := referenceOf(o, e.team); err == nil && ref.TrustID {
+				s.id = ref.ID
+			}
+			all = append(all, s)
+		}
+	}
+	return all, nil
+}
+
+// older reports whether an object is older than another one. The uid decides between objects that
+// were created in the same second.
+func older(a, b client.Object) bool {
+	return cmp.Or(a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time), cmp.Compare(a.GetUID(), b.GetUID())) < 0
+}
