@@ -152,8 +152,8 @@ func TestOptimisticLock(t *testing.T) {
 	}
 }
 
-// TestSaveWithRetry verifies that SaveWithRetry retries after temporary errors, even if the context has ended,
-// but not after permanent errors.
+// TestSaveWithRetry verifies the retries after temporary errors, even if the context has ended, and
+// that there are none after permanent errors.
 func TestSaveWithRetry(t *testing.T) {
 	failures := 2
 	s, _ := newStore(t, interceptor.Funcs{Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
