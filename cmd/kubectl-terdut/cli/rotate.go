@@ -13,11 +13,13 @@ import (
 
 	"github.com/spf13/cobra"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
@@ -36,20 +38,24 @@ trigger, change it there instead: when GitOps restores the old value, a second r
 Exit codes: 0 the Secret has the new credential, 2 it does not.`
 
 const (
-	// triggerPrefix marks the triggers of this command.
+	// triggerPrefix distinguishes the triggers of this command from those in a manifest.
 	triggerPrefix = "kubectl-"
 	// rotateFieldManager does not begin with kubectl, because Flux removes the fields of such managers.
 	rotateFieldManager = "terdut-rotate"
+	// readyLag is how long a Tenant can stay Ready after a rotation has stored its password. It
+	// includes the difference between the clocks of OpenBao and Crossplane.
+	readyLag = time.Minute
 )
 
-// A rotation is one run of the command rotate.
+// A rotation is one run of the command rotate. It only sets a field of the Tenant and then polls the
+// status. The composition function and the provider replace the credential.
 type rotation struct {
 	*command
 
 	ref            credentialRef
 	leaked, follow bool
 	timeout        time.Duration
-	// request sets one of these to the value in the spec.
+	// request writes one of these to the spec, and delivered waits for it in the status.
 	trigger  string
 	leakedAt time.Time
 }
@@ -122,17 +128,43 @@ func (r *rotation) request(ctx context.Context) error {
 		}
 		return r.setField(ctx, o, "leakedAt", r.leakedAt.UTC().Format(time.RFC3339))
 	}
-	if p := s.Previous; p != nil && o.IsReady() && (p.ValidUntil == nil || p.ValidUntil.After(r.Now().Add(r.timeout))) {
-		return fmt.Errorf("cannot rotate before the previous credential has ended: wait, set a shorter rotation.overlap, or use --leaked\n%s", printable(p.Summary()))
+	if p := s.Previous; p != nil && o.IsReady() {
+		if endsInTime := p.ValidUntil != nil && !p.ValidUntil.After(r.Now().Add(r.timeout)); !endsInTime {
+			return fmt.Errorf("cannot rotate before the previous credential has ended: wait, set a shorter rotation.overlap, or use --leaked\n%s",
+				printable(p.Summary()))
+		}
+	}
+	current := s.rotation.Trigger
+	if strings.HasPrefix(current, triggerPrefix) && rotationUnfinished(o, s) {
+		r.notef("Continuing the rotation of an earlier run.")
+		r.trigger = current // A new trigger would queue a second rotation.
+		return nil
+	}
+	if current != "" && !strings.HasPrefix(current, triggerPrefix) {
+		r.notef("Warning: if a manifest has the trigger %q, remove it there. Applying it again would start a second rotation.", current)
 	}
 	r.trigger = triggerPrefix + rand.Text()[:8]
-	switch old := s.rotation.Trigger; {
-	case strings.HasPrefix(old, triggerPrefix) && s.CreatedTime != nil && s.Trigger != old:
-		r.trigger = old // Continue an unfinished run. A new trigger would queue a second rotation.
-	case old != "" && !strings.HasPrefix(old, triggerPrefix):
-		r.notef("Warning: if a manifest has the trigger %q, remove it there. Applying it again would start a second rotation.", old)
-	}
 	return r.setField(ctx, o, "trigger", r.trigger)
+}
+
+// rotationUnfinished reports whether the rotation for the trigger in the spec is worth waiting for:
+// its password is not stored yet, or the Tenant has not been Ready with that password.
+func rotationUnfinished(tenant *objects.Object, s credentialStatus) bool {
+	if s.CreatedTime == nil {
+		return false // There is no password yet, or it is lost.
+	}
+	if s.Trigger != s.rotation.Trigger {
+		return true
+	}
+	ready := tenant.Condition(objects.Ready)
+	neverReady := ready.Status == metav1.ConditionFalse && ready.LastTransitionTime.Sub(s.CreatedTime.Time) < readyLag
+	// A new rotation repairs a lost password. With the overlap 0s, it also repairs a rotation whose
+	// user name the server rejects, because it returns to the name that worked.
+	reason := tenant.Condition(v1alpha1.TypeAvailable).Reason
+	failed := !slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), reason)
+	noOverlap := s.rotation.Overlap != nil && s.rotation.Overlap.Duration == 0
+	needsRepair := reason == string(openbaov1alpha1.ReasonDataLost) || (failed && noOverlap)
+	return neverReady && !needsRepair
 }
 
 // setField sets one field of the credential's rotation, if the Tenant has not changed since it was read.
@@ -169,7 +201,8 @@ func previousEnded(o *objects.Object, s credentialStatus) (done bool, waitsFor s
 func (r *rotation) waitUntil(ctx context.Context, step func(*objects.Object, credentialStatus) (bool, string)) (s credentialStatus, err error) {
 	printed := ""
 	backoff := wait.Backoff{Duration: 200 * time.Millisecond, Factor: 1.1, Steps: 50} // Up to 23 seconds.
-	err = backoff.DelayFunc().Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+	const immediate, sliding = true, true
+	err = backoff.DelayFunc().Until(ctx, immediate, sliding, func(ctx context.Context) (bool, error) {
 		done, waitsFor := false, "The API server does not answer."
 		if o, err := r.ref.get(ctx, r.kube); err == nil {
 			s = r.credentialStatus(o, r.ref.login)

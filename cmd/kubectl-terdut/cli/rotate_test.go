@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -34,5 +35,41 @@ func TestRotateContinuesAfterInterruptions(t *testing.T) {
 	}).Build()
 	if code, _, errs := run(t, kube, "", "rotate", "orders", "--follow", "--timeout=1m"); code != exitOK || !strings.Contains(errs, "the login waits") {
 		t.Errorf("got exit code %d:\n%s", code, errs)
+	}
+}
+
+// TestRotateAgainAfterThePasswordIsStored verifies when a second run continues the first one, and
+// when it requests another rotation.
+func TestRotateAgainAfterThePasswordIsStored(t *testing.T) {
+	const notReadyFor = 23 * time.Minute // As in all fixtures.
+	for name, tc := range map[string]struct {
+		available, overlap string
+		passwordAge        time.Duration
+		wantNewTrigger     bool
+	}{
+		"NotDeliveredYet":        {"False Waiting", "24h", notReadyFor - time.Second, false},
+		"ReadyChangedLate":       {"False Waiting", "24h", notReadyFor + time.Second, false},
+		"DeliveryFails":          {"False EndpointUnreachable", "24h", notReadyFor, false},
+		"WaitsWithoutOverlap":    {"False Waiting", "0s", notReadyFor, false},
+		"RepairWithoutOverlap":   {"False EndpointUnreachable", "0s", notReadyFor, true},
+		"PasswordLost":           {"False DataLost", "24h", notReadyFor, true},
+		"NotReadyForLaterReason": {"False Waiting", "24h", 48 * time.Hour, true},
+		"Finished":               {"True Available", "24h", notReadyFor, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tenant := fixture{terdut, "Tenant", "orders", []string{"Ready " + tc.available, "Available " + tc.available}, nil}.object()
+			set(map[string]any{"trigger": "kubectl-earlier", "overlap": tc.overlap}, "spec", "rotation")(tenant)
+			set(map[string]any{"trigger": "kubectl-earlier", "createdTime": now.Add(-tc.passwordAge).Format(time.RFC3339)}, "status", "credential")(tenant)
+			kube := fake.NewClientBuilder().WithObjects(tenant).Build()
+
+			_, _, errs := run(t, kube, "", "rotate", "orders", "--timeout=10ms")
+			if err := kube.Get(t.Context(), client.ObjectKeyFromObject(tenant), tenant); err != nil {
+				t.Fatal(err)
+			}
+			trigger, _, _ := unstructured.NestedString(tenant.Object, "spec", "rotation", "trigger")
+			if isNew := trigger != "kubectl-earlier"; isNew != tc.wantNewTrigger || !strings.Contains(errs, "not complete") {
+				t.Errorf("got the trigger %q, want a new one: %t\n%s", trigger, tc.wantNewTrigger, errs)
+			}
+		})
 	}
 }
