@@ -21,26 +21,31 @@ import (
 type CLI struct {
 	Released string `arg:"" help:"Directory with the definitions of the release." type:"existingdir"`
 	Current  string `arg:"" help:"Directory with the current definitions, in the same files." type:"existingdir"`
+
+	Deprecated string `required:"" help:"The file deprecated.yaml of the release." type:"existingfile"`
 }
 
 // Run compares all definitions.
 func (c *CLI) Run() error {
+	var deprecated map[string][]string // Paths of fields, by the file name of their definition.
+	if err := read(c.Deprecated, &deprecated); err != nil {
+		return err
+	}
 	var found []string
 	err := fs.WalkDir(os.DirFS(c.Released), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		released, err := read(filepath.Join(c.Released, name))
-		if err != nil {
+		// A CompositeResourceDefinition has the same field versions as a CustomResourceDefinition.
+		var released, current extv1.CustomResourceDefinition
+		if err := read(filepath.Join(c.Released, name), &released); err != nil {
 			return err
 		}
-		current, err := read(filepath.Join(c.Current, name))
-		if errors.Is(err, fs.ErrNotExist) {
-			current = &extv1.CustomResourceDefinition{}
-		} else if err != nil {
+		// Without its file, the kind has no versions, which breaking reports.
+		if err := read(filepath.Join(c.Current, name), &current); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		for _, change := range breaking(released, current) {
+		for _, change := range breaking(&released, &current, deprecated[d.Name()]) {
 			found = append(found, name+": "+change)
 		}
 		return nil
@@ -54,28 +59,25 @@ func (c *CLI) Run() error {
 	return nil
 }
 
-// read reads a definition. A CompositeResourceDefinition has the same versions as a
-// CustomResourceDefinition.
-func read(path string) (*extv1.CustomResourceDefinition, error) {
+func read(path string, into any) error {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	d := &extv1.CustomResourceDefinition{}
-	if err := yaml.Unmarshal(data, d); err != nil {
-		return nil, fmt.Errorf("cannot parse %s: %w", path, err)
+	if err := yaml.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("cannot parse %s: %w", path, err)
 	}
-	return d, nil
+	return nil
 }
 
-// breaking returns the incompatible changes of a definition.
-func breaking(released, current *extv1.CustomResourceDefinition) []string {
+// breaking returns the incompatible changes of a definition. Deprecated fields can be removed.
+func breaking(released, current *extv1.CustomResourceDefinition, deprecated []string) []string {
 	var found []string
 	for _, was := range released.Spec.Versions {
 		i := slices.IndexFunc(current.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool { return v.Name == was.Name && v.Served })
 		switch {
 		case i >= 0:
-			found = append(found, compare(was.Name, was.Schema.OpenAPIV3Schema, current.Spec.Versions[i].Schema.OpenAPIV3Schema)...)
+			found = append(found, compare(was.Name, was.Schema.OpenAPIV3Schema, current.Spec.Versions[i].Schema.OpenAPIV3Schema, deprecated)...)
 		case was.Served && !was.Deprecated:
 			found = append(found, was.Name+" was removed, and was not deprecated")
 		}
@@ -84,7 +86,7 @@ func breaking(released, current *extv1.CustomResourceDefinition) []string {
 }
 
 // compare returns the incompatible changes of a field and of the fields in it.
-func compare(path string, was, is *extv1.JSONSchemaProps) []string {
+func compare(path string, was, is *extv1.JSONSchemaProps, deprecated []string) []string {
 	if was.Type != is.Type {
 		return []string{fmt.Sprintf("%s changed from %s to %s", path, was.Type, is.Type)}
 	}
@@ -108,13 +110,13 @@ func compare(path string, was, is *extv1.JSONSchemaProps) []string {
 		now, exists := is.Properties[name]
 		switch {
 		case exists:
-			found = append(found, compare(path+"."+name, &before, &now)...)
-		case !strings.Contains(before.Description, "Deprecated"):
+			found = append(found, compare(path+"."+name, &before, &now, deprecated)...)
+		case !slices.Contains(deprecated, path+"."+name):
 			found = append(found, path+"."+name+" was removed, and was not deprecated")
 		}
 	}
 	if before, now := elementSchema(was), elementSchema(is); before != nil && now != nil {
-		found = append(found, compare(path+"[]", before, now)...)
+		found = append(found, compare(path+"[]", before, now, deprecated)...)
 	}
 	return found
 }

@@ -22,7 +22,8 @@ spec:
             properties:
               name: {type: string}
               size: {type: integer}
-              old: {type: string, description: "Deprecated: use name."}
+              old: {type: string}
+              note: {type: string, description: "Deprecated: use name."}
               mode: {type: string, enum: [Fast, Safe]}
               logins: {type: array, items: {type: object, properties: {role: {type: string}}}}
 `
@@ -39,7 +40,11 @@ func TestRun(t *testing.T) {
 			reason: "A new optional field is compatible.", from: "size: {type: integer}", to: "size: {type: integer}\n              port: {type: integer}",
 		},
 		"EnumExtended":      {reason: "A new value is compatible.", from: "[Fast, Safe]", to: "[Fast, Safe, Slow]"},
-		"DeprecatedRemoved": {reason: "A deprecated field can be removed.", from: `old: {type: string, description: "Deprecated: use name."}`},
+		"DeprecatedRemoved": {reason: "A deprecated field can be removed.", from: "old: {type: string}"},
+		"OnlyDescribed": {
+			reason: "A description does not deprecate a field.", from: `note: {type: string, description: "Deprecated: use name."}`,
+			want: "v1alpha1.spec.note was removed",
+		},
 		"RequiredDefault": {
 			reason: "A required field with a default is compatible.", from: "[name]\n            properties:",
 			to: "[name, port]\n            properties:\n              port: {type: integer, default: 1}",
@@ -64,7 +69,10 @@ func TestRun(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			c := &CLI{Released: t.TempDir(), Current: t.TempDir()}
+			c := &CLI{Released: t.TempDir(), Current: t.TempDir(), Deprecated: filepath.Join(t.TempDir(), "deprecated.yaml")}
+			if err := os.WriteFile(c.Deprecated, []byte("{tenants.yaml: [v1alpha1.spec.old], other.yaml: [v1alpha1.spec.size]}"), 0o600); err != nil {
+				t.Fatal(err)
+			}
 			current := strings.Replace(released, tc.from, tc.to, 1)
 			for dir, content := range map[string]string{c.Released: released, c.Current: current} {
 				if content == "" {
