@@ -51,7 +51,7 @@ var Delivery = &Table{
 
 // Tenant has the reasons of a Tenant.
 var Tenant = &Table{
-	Title: "Tenant", Package: pkgComposites,
+	Title: "Tenant", Kinds: names{"Tenant"}, Package: pkgComposites,
 	Intro: "If only `LoginsReady` is False, the database and the other logins work. The message names the login.",
 	Includes: includes{
 		anyCondition: {Composite, Delivery}, "CredentialReady": {BaoSecret}, "AccessReady": {BaoAccess},
@@ -68,7 +68,7 @@ var Tenant = &Table{
 
 // TerdutServer has the reasons of a TerdutServer.
 var TerdutServer = &Table{
-	Title: "TerdutServer", Package: pkgComposites,
+	Title: "TerdutServer", Kinds: names{"TerdutServer"}, Package: pkgComposites,
 	Includes: includes{anyCondition: {Composite}, "Bootstrapped": {Bootstrap}, "TeamsReady": {Team, TeamResources}},
 	Entries: []Entry{
 		{Names: names{"NotFound"}, Condition: "DatabaseReady", Meaning: "the Tenant or database cluster in the spec does not exist in this namespace",
@@ -98,7 +98,7 @@ var TerdutServer = &Table{
 
 // TerdutTeam has the reasons of a TerdutTeam.
 var TerdutTeam = &Table{
-	Title: "TerdutTeam", Package: pkgComposites,
+	Title: "TerdutTeam", Kinds: names{"TerdutTeam"}, Package: pkgComposites,
 	Includes: includes{anyCondition: {Composite}, "TeamReady": {Team, TeamResources}},
 	Entries: []Entry{
 		{Names: names{"Waiting"}, Condition: "TeamReady", Class: Progressing, Meaning: "the managed resources are not ready yet",
@@ -112,7 +112,7 @@ var TerdutTeam = &Table{
 
 // SecretContract has the reasons of a SecretContract.
 var SecretContract = &Table{
-	Title: "SecretContract", Package: pkgComposites,
+	Title: "SecretContract", Kinds: names{"SecretContract"}, Package: pkgComposites,
 	Includes: includes{anyCondition: {Composite, SecretCheck}, "Provisioned": {Delivery, BaoSecret}},
 	Entries: []Entry{
 		{Names: names{"NotChecked"}, Class: Progressing,

@@ -17,7 +17,7 @@ var OnCall = &Table{
 
 // Bootstrap has the reasons of a Bootstrap.
 var Bootstrap = &Table{
-	Title: "Bootstrap", Package: pkgOnCall,
+	Title: "Bootstrap", Kinds: names{"Bootstrap"}, Package: pkgOnCall,
 	Includes: includes{anyCondition: {OnCall}},
 	Entries: []Entry{
 		{Names: names{"Bootstrapped"}, Class: Healthy,
@@ -40,7 +40,7 @@ var Bootstrap = &Table{
 
 // Team has the reasons of a Team.
 var Team = &Table{
-	Title: "Team", Package: pkgOnCall,
+	Title: "Team", Kinds: names{"Team"}, Package: pkgOnCall,
 	Includes: includes{anyCondition: {OnCall}},
 	Entries: []Entry{
 		{Names: names{"InSync"}, Class: Healthy, Meaning: "the team matches the spec, and its key works"},
@@ -62,7 +62,7 @@ var Team = &Table{
 
 // TeamResources has the reasons of the kinds that belong to a Team.
 var TeamResources = &Table{
-	Title: "EscalationPolicy, DeadmanSwitch, Integration", Package: pkgOnCall,
+	Title: "EscalationPolicy, DeadmanSwitch, Integration", Kinds: names{"EscalationPolicy", "DeadmanSwitch", "Integration"}, Package: pkgOnCall,
 	Includes: includes{anyCondition: {OnCall}},
 	Entries: []Entry{
 		{Names: names{"InSync"}, Class: Healthy, Meaning: "the server matches the spec. The Secret of an Integration has its webhook"},

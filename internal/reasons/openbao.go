@@ -20,7 +20,7 @@ var OpenBao = &Table{
 
 // BaoSecret has the reasons of a BaoSecret.
 var BaoSecret = &Table{
-	Title: "BaoSecret", Package: pkgOpenBao,
+	Title: "BaoSecret", Kinds: names{"BaoSecret"}, Package: pkgOpenBao,
 	Includes: includes{anyCondition: {OpenBao}},
 	Entries: []Entry{
 		{Names: names{"Stored"}, Class: Healthy, Meaning: "the KV secret has all keys"},
@@ -57,7 +57,7 @@ var BaoSecret = &Table{
 
 // BaoAccess has the reasons of the kinds that give access to OpenBao.
 var BaoAccess = &Table{
-	Title: "Policy, KubernetesAuthRole, AppRole", Package: pkgOpenBao,
+	Title: "Policy, KubernetesAuthRole, AppRole", Kinds: names{"Policy", "KubernetesAuthRole", "AppRole"}, Package: pkgOpenBao,
 	Includes: includes{anyCondition: {OpenBao}},
 	Entries: []Entry{
 		{Names: names{"Conflict"}, Class: Terminal, Meaning: "another owner has an object of this name",

@@ -24,7 +24,7 @@ var PostgreSQL = &Table{
 
 // PGDatabase has the reasons of a PGDatabase.
 var PGDatabase = &Table{
-	Title: "PGDatabase", Package: pkgPostgreSQL,
+	Title: "PGDatabase", Kinds: names{"PGDatabase"}, Package: pkgPostgreSQL,
 	Intro:    "`Ready` repeats the first problem of `PreflightPassed`, `RoleReady`, `DatabaseReady`, `ExtensionsReady` and `LoginVerified`.",
 	Includes: includes{anyCondition: {PostgreSQL}},
 	Entries: []Entry{
@@ -81,7 +81,7 @@ var PGDatabase = &Table{
 
 // PGLogin has the reasons of a PGLogin that differ from those of a PGDatabase.
 var PGLogin = &Table{
-	Title: "PGLogin", Package: pkgPostgreSQL,
+	Title: "PGLogin", Kinds: names{"PGLogin"}, Package: pkgPostgreSQL,
 	Includes: includes{anyCondition: {PGDatabase}},
 	Entries: []Entry{
 		{Names: names{"Expired"}, Class: Healthy, Meaning: "`validUntil` has passed. The role cannot log in, and has no session"},

@@ -29,7 +29,7 @@ type Class int
 
 // Classes of reasons.
 const (
-	Failing     Class = iota // A problem that can end without help.
+	Failing     Class = iota // A problem that can end without help. This is the default.
 	Terminal                 // A problem that a person must resolve. GitOps controllers stop waiting.
 	Progressing              // A step that is not complete yet.
 	Healthy                  // The condition is True.
@@ -52,6 +52,8 @@ type Entry struct {
 // A Table has the reasons of a kind, or those that several kinds share.
 type Table struct {
 	Title, Intro string
+	// Kinds are the kinds whose API reference links to this table.
+	Kinds names
 	// Package is the folder of the generated constants.
 	Package string
 	// Includes has, by condition type, the tables whose reasons that condition can also have.
@@ -66,7 +68,8 @@ type (
 
 const anyCondition = ""
 
-// Find returns the most specific entry for the reason of a condition.
+// Find returns the entry for the reason of a condition. It prefers the entries for this condition
+// type to those for any type, and both to those of Common.
 func (t *Table) Find(condition, reason string) (Entry, bool) {
 	for _, e := range slices.Concat(t.entries(condition), t.entries(anyCondition), Common.Entries) {
 		if slices.Contains(e.Names, reason) && (e.Condition == anyCondition || e.Condition == condition) {

@@ -2,7 +2,7 @@ package reasons
 
 // SecretCheck has the reasons of the conditions and findings of a contract.
 var SecretCheck = &Table{
-	Title: "SecretCheck", Package: pkgContract,
+	Title: "SecretCheck", Kinds: names{"SecretCheck"}, Package: pkgContract,
 	Includes: includes{"WorkloadsCurrent": {Restarts}},
 	Entries: []Entry{
 		{Names: names{"RulesSatisfied", "NotConfigured"}, Class: Healthy, Meaning: "valid, or not used"},

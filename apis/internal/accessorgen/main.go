@@ -8,6 +8,7 @@ import (
 	_ "embed"
 	"fmt"
 	"go/format"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -16,9 +17,6 @@ import (
 
 	"github.com/alecthomas/kong"
 )
-
-// output is the name of the generated file in each package.
-const output = "zz_generated.accessors.go"
 
 func main() {
 	cli := struct {
@@ -30,19 +28,17 @@ func main() {
 	}
 }
 
+// These expressions find the kinds in the source of their types.
 var (
 	managed = regexp.MustCompile(`type (\w+)Spec struct \{\n\t\w+\.ManagedResourceSpec `)
 	config  = regexp.MustCompile(`type (\w*ProviderConfig) struct \{`)
 )
 
 func generate(dir string) error {
-	files, err := filepath.Glob(filepath.Join(dir, "*_types.go"))
-	if err != nil {
-		return fmt.Errorf("cannot list files: %w", err)
-	}
+	files, _ := fs.Glob(os.DirFS(dir), "*_types.go") // Only an invalid pattern is an error.
 	kinds := struct{ Managed, Configs []string }{}
 	for _, f := range files {
-		text, err := os.ReadFile(filepath.Clean(f))
+		text, err := os.ReadFile(filepath.Join(dir, f))
 		if err != nil {
 			return fmt.Errorf("cannot read types: %w", err)
 		}
@@ -63,7 +59,7 @@ func generate(dir string) error {
 	if err != nil {
 		return fmt.Errorf("cannot format accessors for %s: %w", dir, err)
 	}
-	return os.WriteFile(filepath.Join(dir, output), text, 0o644)
+	return os.WriteFile(filepath.Join(dir, "zz_generated.accessors.go"), text, 0o644)
 }
 
 //go:embed accessors.go.tmpl

@@ -6,29 +6,9 @@ import (
 	"strings"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-)
 
-// reasons are links to the documentation of each kind's conditions.
-var reasons = map[string]string{
-	"Tenant":                "reasons.md#tenant",
-	"TerdutServer":          "reasons.md#terdutserver",
-	"TerdutTeam":            "reasons.md#terdutteam",
-	"SecretContract":        "reasons.md#secretcontract",
-	"SecretCheck":           "reasons.md#secretcheck",
-	"PGDatabase":            "reasons.md#pgdatabase",
-	"PGLogin":               "reasons.md#pglogin",
-	"BaoSecret":             "reasons.md#baosecret",
-	"Policy":                "reasons.md#policy-kubernetesauthrole-approle",
-	"KubernetesAuthRole":    "reasons.md#policy-kubernetesauthrole-approle",
-	"AppRole":               "reasons.md#policy-kubernetesauthrole-approle",
-	"Bootstrap":             "reasons.md#bootstrap",
-	"Team":                  "reasons.md#team",
-	"EscalationPolicy":      "reasons.md#escalationpolicy-deadmanswitch-integration",
-	"DeadmanSwitch":         "reasons.md#escalationpolicy-deadmanswitch-integration",
-	"Integration":           "reasons.md#escalationpolicy-deadmanswitch-integration",
-	"ProviderConfig":        "../operations/runbooks.md#provider-configs",
-	"ClusterProviderConfig": "../operations/runbooks.md#provider-configs",
-}
+	"github.com/ryuvia/provider-terdut/internal/reasons"
+)
 
 // inherited are the fields that Crossplane adds to all managed resources. The index describes them
 // once.
@@ -61,10 +41,15 @@ func (k *kind) Managed() bool {
 
 // Reasons returns the link to the documentation of the conditions.
 func (k *kind) Reasons() (string, error) {
-	if link, ok := reasons[k.Name()]; ok {
-		return link, nil
+	if strings.HasSuffix(k.Name(), "ProviderConfig") {
+		return "../operations/runbooks.md#provider-configs", nil
 	}
-	return "", fmt.Errorf("cannot link the conditions of %s: add the kind to reasons in kind.go", k.Name())
+	for _, table := range reasons.Tables {
+		if slices.Contains(table.Kinds, k.Name()) {
+			return "reasons.md#" + table.Anchor(), nil
+		}
+	}
+	return "", fmt.Errorf("cannot link the conditions of %s: add it to Kinds of a table in internal/reasons", k.Name())
 }
 
 // Fields returns the fields of a section, such as spec, without those that are described elsewhere.

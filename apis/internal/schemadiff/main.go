@@ -115,21 +115,13 @@ func compare(path string, was, is *extv1.JSONSchemaProps, deprecated []string) [
 			found = append(found, path+"."+name+" was removed, and was not deprecated")
 		}
 	}
-	if before, now := elementSchema(was), elementSchema(is); before != nil && now != nil {
-		found = append(found, compare(path+"[]", before, now, deprecated)...)
+	if was.Items != nil && is.Items != nil {
+		found = append(found, compare(path+"[]", was.Items.Schema, is.Items.Schema, deprecated)...)
+	}
+	if before, now := was.AdditionalProperties, is.AdditionalProperties; before != nil && now != nil && before.Schema != nil && now.Schema != nil {
+		found = append(found, compare(path+"[]", before.Schema, now.Schema, deprecated)...)
 	}
 	return found
-}
-
-// elementSchema returns the schema of the elements of a list or map, or nil.
-func elementSchema(s *extv1.JSONSchemaProps) *extv1.JSONSchemaProps {
-	switch {
-	case s.Items != nil:
-		return s.Items.Schema
-	case s.AdditionalProperties != nil:
-		return s.AdditionalProperties.Schema
-	}
-	return nil
 }
 
 func main() {

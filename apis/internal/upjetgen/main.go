@@ -47,24 +47,18 @@ func generate(output, hack string) error {
 		ModulePathControllers: p.ModulePath + "/internal/controller/openbao",
 		Scope:                 types.CRDScopeNamespaced,
 	}
-	for _, d := range []string{r.DirAPIs, r.DirControllers} {
-		if err := os.Mkdir(d, 0o750); err != nil {
-			return fmt.Errorf("cannot create temporary directory: %w", err)
+	const version = "v1alpha1"
+	for _, dir := range []string{r.DirAPIs, r.DirControllers, filepath.Join(output, version)} {
+		if err := os.MkdirAll(dir, 0o750); err != nil {
+			return fmt.Errorf("cannot create directory: %w", err)
 		}
 	}
 	r.Run(p)
 
-	const version = "v1alpha1"
-	if err := os.MkdirAll(filepath.Join(output, version), 0o750); err != nil {
-		return fmt.Errorf("cannot create output directory: %w", err)
-	}
 	// upjet names the directory after the first part of the group.
 	source := filepath.Join(r.DirAPIs, filepath.Base(output), version)
 	for _, pattern := range []string{"zz_*_types.go", "zz_*_terraformed.go", "zz_groupversion_info.go"} {
-		files, err := filepath.Glob(filepath.Join(source, pattern))
-		if err != nil {
-			return fmt.Errorf("cannot list generated files: %w", err)
-		}
+		files, _ := filepath.Glob(filepath.Join(source, pattern)) // Only an invalid pattern is an error.
 		for _, f := range files {
 			text, err := os.ReadFile(f)
 			if err != nil {
@@ -78,17 +72,18 @@ func generate(output, hack string) error {
 	return nil
 }
 
+// Parts of the code that upjet generates.
 var (
-	kindComment = regexp.MustCompile(`// \w+ is the Schema for the \w+ API\. `)
-	parameters  = regexp.MustCompile(`(?m)^type (\w+?)(InitParameters|Parameters|Observation) struct`)
-	observation = regexp.MustCompile(`(?s)type \w+Observation struct \{.*?\n\}`)
-	rule        = regexp.MustCompile(`(?m)^\t// \+kubebuilder:(default|validation).*\n`)
+	kindCommentPrefix = regexp.MustCompile(`// \w+ is the Schema for the \w+ API\. `)
+	fieldsType        = regexp.MustCompile(`(?m)^type (\w+?)(InitParameters|Parameters|Observation) struct`)
+	observationType   = regexp.MustCompile(`(?s)type \w+Observation struct \{.*?\n\}`)
+	validationMarker  = regexp.MustCompile(`(?m)^\t// \+kubebuilder:(default|validation).*\n`)
 )
 
-// adapt removes the validation rules of the spec from the status, and adds the descriptions that
-// upjet does not generate.
+// adapt corrects a generated file. upjet copies the validation rules of the spec to the status, begins
+// the description of each kind with a stock phrase, and does not describe the types of the fields.
 func adapt(text []byte) []byte {
-	text = observation.ReplaceAllFunc(text, func(t []byte) []byte { return rule.ReplaceAll(t, nil) })
-	text = kindComment.ReplaceAll(text, []byte("// "))
-	return parameters.ReplaceAll(text, []byte("// ${1}${2} are the fields of the $1 in OpenBao.\n$0"))
+	text = observationType.ReplaceAllFunc(text, func(t []byte) []byte { return validationMarker.ReplaceAll(t, nil) })
+	text = kindCommentPrefix.ReplaceAll(text, []byte("// "))
+	return fieldsType.ReplaceAll(text, []byte("// ${1}${2} are the fields of the $1 in OpenBao.\n$0"))
 }

@@ -14,15 +14,10 @@ import (
 
 // A Definition is a CompositeResourceDefinition or Composition without status.
 type Definition struct {
-	APIVersion string   `json:"apiVersion"`
-	Kind       string   `json:"kind"`
-	Metadata   Metadata `json:"metadata"`
-	Spec       any      `json:"spec"`
-}
-
-// Metadata of a Definition.
-type Metadata struct {
-	Name string `json:"name"`
+	APIVersion string            `json:"apiVersion"`
+	Kind       string            `json:"kind"`
+	Metadata   map[string]string `json:"metadata"`
+	Spec       any               `json:"spec"`
 }
 
 // Prefixes for the names of composite resources that have claims.
@@ -45,7 +40,7 @@ func Namespaced(crd *extv1.CustomResourceDefinition) (*Definition, error) {
 		DefaultCompositionRef: &xv1.CompositionReference{Name: crd.GetName()},
 		Versions:              versions,
 	}
-	return &Definition{APIVersion: xv2.SchemeGroupVersion.String(), Kind: kind, Metadata: Metadata{Name: crd.GetName()}, Spec: spec}, err
+	return &Definition{APIVersion: xv2.SchemeGroupVersion.String(), Kind: kind, Metadata: map[string]string{"name": crd.GetName()}, Spec: spec}, err
 }
 
 // Claims returns the definition of a cluster-scoped composite resource with the kind as its claim.
@@ -66,7 +61,7 @@ func Claims(crd *extv1.CustomResourceDefinition) (*Definition, error) {
 		DefaultCompositionRef: &xv1.CompositionReference{Name: name},
 		Versions:              versions,
 	}
-	return &Definition{APIVersion: xv1.SchemeGroupVersion.String(), Kind: kind, Metadata: Metadata{Name: name}, Spec: spec}, err
+	return &Definition{APIVersion: xv1.SchemeGroupVersion.String(), Kind: kind, Metadata: map[string]string{"name": name}, Spec: spec}, err
 }
 
 // versionsOf returns the versions of a kind. Their schemas lack the fields that Crossplane adds.
@@ -100,5 +95,5 @@ func versionsOf(crd *extv1.CustomResourceDefinition) ([]xv1.CompositeResourceDef
 func compositionForClaims(c *xv1.Composition) (*Definition, error) {
 	spec := c.Spec.DeepCopy()
 	spec.CompositeTypeRef.Kind = claimPrefix + spec.CompositeTypeRef.Kind
-	return &Definition{APIVersion: c.APIVersion, Kind: c.Kind, Metadata: Metadata{Name: claimPrefixLower + c.GetName()}, Spec: spec}, nil
+	return &Definition{APIVersion: c.APIVersion, Kind: c.Kind, Metadata: map[string]string{"name": claimPrefixLower + c.GetName()}, Spec: spec}, nil
 }
