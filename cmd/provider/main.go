@@ -122,8 +122,7 @@ func (c *cli) run(ctx context.Context) error {
 		return err
 	}
 	if c.SafeStart {
-		g := new(gate.Gate[schema.GroupVersionKind])
-		o.Gate = g
+		o.Gate = new(gate.Gate[schema.GroupVersionKind])
 		if err := customresourcesgate.Setup(mgr, o.Options); err != nil {
 			return fmt.Errorf("cannot set up the gate for custom resource definitions: %w", err)
 		}
@@ -138,6 +137,8 @@ func (c *cli) run(ctx context.Context) error {
 	return mgr.Start(ctx)
 }
 
+// manager returns the controller manager. It does not watch those of --watch-namespaces in which
+// the provider has no permissions yet, and exits for a restart when they are granted.
 func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger) (ctrl.Manager, error) {
 	s := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(s), apiextensionsv1.AddToScheme(s), apis.AddToScheme(s)); err != nil {
@@ -183,10 +184,7 @@ func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger)
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		NewClient: func(cfg *rest.Config, o client.Options) (client.Client, error) {
 			cl, err := client.New(cfg, o)
-			if err != nil {
-				return nil, err
-			}
-			return setup.NewClient(cl), nil
+			return setup.NewClient(cl), err
 		},
 	}
 	mgr, err := ctrl.NewManager(ratelimiter.LimitRESTConfig(cfg, c.MaxReconcileRate), o)
@@ -252,6 +250,7 @@ func (c *cli) changeLogs() (*controller.ChangeLogOptions, error) {
 	)}, nil
 }
 
+// options returns the settings and clients that all controllers share.
 func (c *cli) options(ctx context.Context, mgr ctrl.Manager, log logging.Logger) (setup.Options, error) {
 	mr, state := managed.NewMRMetricRecorder(), statemetrics.NewMRStateMetrics()
 	metrics.Registry.MustRegister(mr, state)

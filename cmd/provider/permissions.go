@@ -37,15 +37,13 @@ func permissions(ctx context.Context, kube client.Writer, namespaces []string) (
 // awaitPermissions returns an error when the provider gets permissions in one of the namespaces.
 // The provider then exits, and watches the namespace after its restart.
 func awaitPermissions(ctx context.Context, kube client.Writer, interval time.Duration, denied []string) error {
-	t := time.NewTicker(interval)
-	defer t.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-t.C:
+		case <-time.After(interval):
 		}
-		// After an error, the next tick checks again.
+		// After an error, the next round checks again.
 		if allowed, _, err := permissions(ctx, kube, denied); err == nil && len(allowed) > 0 {
 			return fmt.Errorf("new permissions in namespaces %s: the provider must restart", strings.Join(allowed, ", "))
 		}
