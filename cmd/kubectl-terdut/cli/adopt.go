@@ -27,10 +27,14 @@ import (
 // adoptInterval is how often adopt checks the object.
 const adoptInterval = 2 * time.Second
 
-// adopt returns the command that gives retained data to a new object. Retained data is a database
-// or KV secret that was kept when its owning object was deleted.
+// adopt returns the command that gives a new object the database or KV secret that was kept when
+// another object was deleted. The provider reports Conflict until the provider config has an entry
+// for it in spec.adoptions. The command verifies that the previous owner is gone, adds the entries,
+// waits until the object is Ready, and removes them.
 func (c *command) adopt() *cobra.Command {
-	dryRun, timeout, from, server := false, 5*time.Minute, "", ""
+	var dryRun bool
+	var from, server string
+	timeout := 5 * time.Minute
 	adopt := &cobra.Command{
 		Use:   "adopt {KIND/NAME | --server=CONFIG}",
 		Short: "Give an object the data that a deleted object left behind, or accept an upgraded server",
@@ -47,8 +51,7 @@ func (c *command) adopt() *cobra.Command {
 			}
 			return cobra.ExactArgs(1)(cmd, args)
 		},
-
-		ValidArgsFunction: c.completeObjects,
+		ValidArgsFunction: c.complete(1, objects.Composites()...),
 		RunE: c.connected(func(ctx context.Context, args []string) error {
 			if server != "" {
 				return c.adoptServer(ctx, server, dryRun, timeout)
@@ -83,12 +86,12 @@ type adoption struct {
 // newAdoption returns the adoption that gives the external resource of a managed resource to an object.
 func (c *command) newAdoption(ctx context.Context, o, mg *objects.Object) (adoption, error) {
 	config, err := mg.Config(ctx, c.kube)
-	a := adoption{config: config, name: externalName(mg), to: o.GetNamespace() + "/" + o.GetName()}
-	a.field, a.from = "path", objects.Field[commonv1alpha1.RecordedOwner](mg, "status", "atProvider", "recordedOwner")
+	field, ownerPath := "path", []string{"status", "atProvider", "recordedOwner"}
 	if mg.GetKind() == postgresqlv1alpha1.PGDatabaseKind {
-		a.field, a.from = "database", objects.Field[commonv1alpha1.RecordedOwner](mg, "status", "atProvider", "registry", "recordedOwner")
+		field, ownerPath = "database", []string{"status", "atProvider", "registry", "recordedOwner"}
 	}
-	return a, err
+	from := objects.Field[commonv1alpha1.RecordedOwner](mg, ownerPath...)
+	return adoption{config: config, field: field, name: externalName(mg), from: from, to: o.GetNamespace() + "/" + o.GetName()}, err
 }
 
 func (a adoption) String() string {
@@ -116,11 +119,12 @@ func externalName(o *objects.Object) string {
 	return cmp.Or(o.Text("spec", "forProvider", "database"), o.GetAnnotations()["crossplane.io/external-name"], o.GetName())
 }
 
-// handOver adds each adoption that the object needs until it is Ready. The KV secret of a Tenant is
-// checked only after its database was adopted.
+// handOver adds the adoptions that the object needs, until it is Ready. This takes several rounds:
+// the KV secrets of a Tenant report their conflicts only after its database was adopted.
 func (c *command) handOver(ctx context.Context, o *objects.Object, from string, timeout time.Duration) error {
 	added := map[string]bool{}
-	for deadline := time.Now().Add(timeout); !o.IsReady(); {
+	deadline := time.Now().Add(timeout)
+	for !o.IsReady() {
 		needed, err := c.neededAdoptions(ctx, o, from)
 		if err != nil {
 			return err
@@ -231,53 +235,49 @@ func (c *command) verifyOwnerDeleted(ctx context.Context, mg *objects.Object, a 
 
 // addAdoption adds an entry to the provider config. It replaces those for the same external resource.
 func (c *command) addAdoption(ctx context.Context, a adoption) error {
-	return c.updateAdoptions(ctx, a, func(entries []map[string]any) ([]map[string]any, bool) {
-		return append(slices.DeleteFunc(entries, a.sameResource), a.entry()), true
-	})
+	_, err := c.replaceAdoptions(ctx, a.config, a.sameResource, a.entry())
+	return err
 }
 
 // removeAdoption removes the entries with the same external resource and new owner from the
 // provider config. It reports whether there were any.
 func (c *command) removeAdoption(ctx context.Context, a adoption) (found bool, err error) {
-	matches := func(entry map[string]any) bool { return a.sameResource(entry) && entry["to"] == a.to }
-	err = c.updateAdoptions(ctx, a, func(entries []map[string]any) ([]map[string]any, bool) {
-		found = found || slices.ContainsFunc(entries, matches)
-		return slices.DeleteFunc(entries, matches), found
-	})
-	return found, err
+	return c.replaceAdoptions(ctx, a.config, func(entry map[string]any) bool { return a.sameResource(entry) && entry["to"] == a.to })
 }
 
-// updateAdoptions edits spec.adoptions of the adoption's provider config, and retries after a conflict.
-func (c *command) updateAdoptions(ctx context.Context, a adoption, edit func([]map[string]any) (edited []map[string]any, changed bool)) error {
-	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		config, err := a.config.Reload(ctx, c.kube)
+// replaceAdoptions removes the matching entries from spec.adoptions of a provider config, and appends
+// new ones. It reports whether an entry matched.
+func (c *command) replaceAdoptions(ctx context.Context, config *objects.Object, matches func(map[string]any) bool, with ...any) (found bool, err error) {
+	err = retry.RetryOnConflict(retry.DefaultBackoff, func() error {
+		current, err := config.Reload(ctx, c.kube)
 		if err != nil {
 			return err
 		}
-		edited, changed := edit(objects.Field[[]map[string]any](config, "spec", "adoptions"))
-		if !changed {
+		entries, _, _ := unstructured.NestedSlice(current.Object, "spec", "adoptions")
+		kept := slices.DeleteFunc(entries, func(entry any) bool { return matches(entry.(map[string]any)) })
+		found = len(kept) < len(entries)
+		if !found && len(with) == 0 {
 			return nil
 		}
-		entries := make([]any, len(edited))
-		for i, entry := range edited {
-			entries[i] = entry
-		}
-		if err := unstructured.SetNestedSlice(config.Object, entries, "spec", "adoptions"); err != nil {
+		if err := unstructured.SetNestedSlice(current.Object, append(kept, with...), "spec", "adoptions"); err != nil {
 			return err
 		}
-		return c.kube.Update(ctx, config.Unstructured)
+		return c.kube.Update(ctx, current.Unstructured)
 	})
 	if err != nil {
-		return fmt.Errorf("cannot update spec.adoptions of %s: %w", a.config.Title(), err)
+		return false, fmt.Errorf("cannot update spec.adoptions of %s: %w", config.Title(), err)
 	}
-	return nil
+	return found, nil
 }
 
 // printAdoptions prints a manifest with the entries for each provider config.
 func (c *command) printAdoptions(ctx context.Context, o *objects.Object, from string) error {
 	all, err := c.neededAdoptions(ctx, o, from)
-	if err != nil || len(all) == 0 {
-		return cmp.Or(err, errors.New("there is no conflict with retained data: run kubectl terdut explain"))
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return errors.New("there is no conflict with retained data: run kubectl terdut explain")
 	}
 	if all, err = c.withFutureAdoptions(ctx, o, all); err != nil {
 		return err

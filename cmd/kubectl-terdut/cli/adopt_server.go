@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -13,43 +12,47 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 )
 
-// adoptServer accepts the change that a ClusterProviderConfig of PostgreSQL reports. The provider
-// stores the acceptance on the server, so the entry is only needed until then.
+// adoptServer runs adopt --server. After pg_upgrade or a restore from a dump, databases and roles have
+// new identities, and the ClusterProviderConfig reports that in status.server.change. An entry in
+// spec.adoptions accepts the change. It is removed once the provider has stored that on the server.
 func (c *command) adoptServer(ctx context.Context, name string, dryRun bool, timeout time.Duration) error {
-	var config *objects.Object
-	var server postgresqlv1alpha1.ServerObservation
-	waitFor := func(timeout time.Duration, problem string, done func() bool) error {
-		err := wait.PollUntilContextTimeout(ctx, adoptInterval, timeout, true, func(context.Context) (_ bool, err error) {
-			if config, err = objects.Get(ctx, c.kube, objects.PostgreSQLConfig, "", name); err != nil {
-				return false, err
-			}
-			server = objects.Field[postgresqlv1alpha1.ServerObservation](config, "status", "server")
-			return done(), nil
-		})
-		if wait.Interrupted(err) {
-			return fmt.Errorf("the ClusterProviderConfig %q %s: run kubectl terdut doctor", name, problem)
-		}
-		return err
-	}
 	c.notef("Waiting for the provider, which checks the server every minute.")
-	if err := waitFor(min(timeout, postgresql.HeartbeatInterval*3/2), "reports no change to accept", func() bool { return server.Change != nil }); err != nil {
+	changeReported := func(config *objects.Object) bool { return serverStatus(config).Change != nil }
+	config, err := c.waitForConfig(ctx, name, min(timeout, postgresql.HeartbeatInterval*3/2), changeReported, "reports no change to accept")
+	if err != nil {
 		return err
 	}
-	change, entry := server.Change, map[string]any{"from": server.Change.From}
+	change := serverStatus(config).Change
+	entry := map[string]any{"from": change.From}
 	if dryRun {
 		return c.printManifest(newManifest(objects.PostgreSQLConfig, name, map[string]any{"adoptions": []any{entry}}))
 	}
-	replaceEntry := func(with ...map[string]any) error {
-		return c.updateAdoptions(ctx, adoption{config: config}, func(entries []map[string]any) ([]map[string]any, bool) {
-			return append(slices.DeleteFunc(entries, func(e map[string]any) bool { return e["from"] == change.From }), with...), true
-		})
-	}
-	if err := replaceEntry(entry); err != nil {
+	sameChange := func(e map[string]any) bool { return e["from"] == change.From }
+	if _, err := c.replaceAdoptions(ctx, config, sameChange, entry); err != nil {
 		return err
 	}
-	if err := waitFor(timeout, "has not accepted the change yet", func() bool { return server.Change == nil && config.IsReady() }); err != nil {
+	accepted := func(config *objects.Object) bool { return !changeReported(config) && config.IsReady() }
+	if config, err = c.waitForConfig(ctx, name, timeout, accepted, "has not accepted the change yet"); err != nil {
 		return err
 	}
-	c.printf("Accepted %d databases and %d roles on PostgreSQL %s.\n", change.Databases, change.Roles, server.ServerVersion)
-	return replaceEntry()
+	c.printf("Accepted %d databases and %d roles on PostgreSQL %s.\n", change.Databases, change.Roles, serverStatus(config).ServerVersion)
+	_, err = c.replaceAdoptions(ctx, config, sameChange)
+	return err
+}
+
+// waitForConfig polls a ClusterProviderConfig until done is true. A timeout reports the problem.
+func (c *command) waitForConfig(ctx context.Context, name string, timeout time.Duration, done func(*objects.Object) bool,
+	problem string) (config *objects.Object, err error) {
+	err = wait.PollUntilContextTimeout(ctx, adoptInterval, timeout, true, func(context.Context) (bool, error) {
+		config, err = objects.Get(ctx, c.kube, objects.PostgreSQLConfig, "", name)
+		return err == nil && done(config), err
+	})
+	if wait.Interrupted(err) {
+		return nil, fmt.Errorf("the ClusterProviderConfig %q %s: run kubectl terdut doctor", name, problem)
+	}
+	return config, err
+}
+
+func serverStatus(config *objects.Object) postgresqlv1alpha1.ServerObservation {
+	return objects.Field[postgresqlv1alpha1.ServerObservation](config, "status", "server")
 }

@@ -4,23 +4,18 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/internal/version"
@@ -38,7 +33,7 @@ const exitCodes = `Exit codes:
   1  the command found a problem and printed it
   2  the command failed, or its arguments are invalid`
 
-// An exit is the exit code of a command that has printed its result.
+// An exit is the error of a command that has printed its result, and only needs to set the exit code.
 type exit int
 
 // Error implements error.
@@ -67,10 +62,6 @@ func Defaults() Environment {
 	}
 }
 
-// controlCharacters matches control characters and line breaks, except tab and newline. Output can
-// quote a database, whose owner must not send commands to the terminal or end a YAML comment.
-var controlCharacters = regexp.MustCompile(`[^\P{Cc}\t\n]|\p{Zl}|\p{Zp}`)
-
 // Run runs a command and returns its exit code.
 func Run(ctx context.Context, e Environment, args []string) int {
 	rules, overrides := clientcmd.NewDefaultClientConfigLoadingRules(), &clientcmd.ConfigOverrides{}
@@ -93,13 +84,7 @@ func Run(ctx context.Context, e Environment, args []string) int {
 		// Cobra's scripts complete "kubectl-terdut", not "kubectl terdut". See docs/kubectl.md.
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
-	root.PersistentFlags().StringVar(&rules.ExplicitPath, clientcmd.RecommendedConfigPathFlag, "", "Path to the kubeconfig file")
-	flags := clientcmd.RecommendedConfigOverrideFlags("")
-	flags.AuthOverrideFlags.Username, flags.AuthOverrideFlags.Password = clientcmd.FlagInfo{}, clientcmd.FlagInfo{} // Kubernetes has no passwords.
-	clientcmd.BindOverrideFlags(overrides, root.PersistentFlags(), flags)
-	root.PersistentFlags().VisitAll(func(f *pflag.Flag) {
-		f.Hidden = !slices.Contains([]string{clientcmd.RecommendedConfigPathFlag, clientcmd.FlagContext, clientcmd.FlagNamespace}, f.Name)
-	})
+	addKubeconfigFlags(root.PersistentFlags(), rules, overrides)
 	root.AddCommand(c.explain(), c.setup(), c.doctor(), c.adopt(), c.importDatabase(), c.retained(), c.purge(), c.contract(), c.preview())
 	root.AddCommand(c.status(), c.psql(), c.rotate(), c.copy())
 	root.SetArgs(args)
@@ -117,6 +102,16 @@ func Run(ctx context.Context, e Environment, args []string) int {
 	return exitOK
 }
 
+// addKubeconfigFlags adds kubectl's flags for the connection. The help shows only the common ones.
+func addKubeconfigFlags(set *pflag.FlagSet, rules *clientcmd.ClientConfigLoadingRules, overrides *clientcmd.ConfigOverrides) {
+	set.StringVar(&rules.ExplicitPath, clientcmd.RecommendedConfigPathFlag, "", "Path to the kubeconfig file")
+	flags := clientcmd.RecommendedConfigOverrideFlags("")
+	flags.AuthOverrideFlags.Username, flags.AuthOverrideFlags.Password = clientcmd.FlagInfo{}, clientcmd.FlagInfo{} // Kubernetes has no passwords.
+	clientcmd.BindOverrideFlags(overrides, set, flags)
+	common := []string{clientcmd.RecommendedConfigPathFlag, clientcmd.FlagContext, clientcmd.FlagNamespace}
+	set.VisitAll(func(f *pflag.Flag) { f.Hidden = !slices.Contains(common, f.Name) })
+}
+
 // A command has the flags and clients that all subcommands share.
 type command struct {
 	Environment
@@ -127,65 +122,17 @@ type command struct {
 	rest      *rest.Config
 	kube      client.Client
 	namespace string
-	// output is the value of --output.
+	// output is the value of --output: "json", or empty for text.
 	output string
 }
 
 // defaultProviderNamespace is the namespace of Crossplane in the install manifests.
 const defaultProviderNamespace = "crossplane-system"
 
-// formatJSON is the value of --output for scripts.
-const formatJSON = "json"
-
-// withOutput adds the flag --output to a command.
-func (c *command) withOutput(cmd *cobra.Command) *cobra.Command {
-	cmd.Flags().StringVarP(&c.output, "output", "o", "", "Output format: json. Default: text.")
-	return cmd
-}
-
-func (c *command) printf(format string, args ...any) { _, _ = fmt.Fprintf(c.Out, format, args...) }
-
-// notef prints a line of progress or a warning, which is not a part of the result.
-func (c *command) notef(format string, args ...any) {
-	_, _ = fmt.Fprintf(c.ErrOut, format+"\n", args...)
-}
-
-// print prints a result in the format of --output.
-func (c *command) print(result any, printText func()) error {
-	if c.output != formatJSON {
-		printText()
-		return nil
-	}
-	e := json.NewEncoder(c.Out)
-	e.SetIndent("", "  ")
-	e.SetEscapeHTML(false)
-	return e.Encode(result)
-}
-
-func newManifest(gvk schema.GroupVersionKind, name string, spec map[string]any) *unstructured.Unstructured {
-	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": gvk.GroupVersion().String(), "kind": gvk.Kind, "metadata": map[string]any{"name": name}, "spec": spec,
-	}}
-}
-
-func (c *command) printManifest(u *unstructured.Unstructured) error {
-	b, err := yaml.Marshal(u.Object)
-	c.printf("---\n%s", b)
-	return err
-}
-
-// problemIf returns the exit code for a problem if one was found.
-func problemIf(found bool) error {
-	if found {
-		return exit(exitProblem)
-	}
-	return nil
-}
-
 // connected returns a RunE function that connects to the cluster and then calls run.
 func (c *command) connected(run func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		if c.output != "" && c.output != formatJSON {
+		if c.output != "" && c.output != "json" {
 			return fmt.Errorf("unknown output format %q: use json, or leave the flag out", c.output)
 		}
 		if err := c.connect(); err != nil {
@@ -208,16 +155,23 @@ func (c *command) connect() (err error) {
 	return nil
 }
 
-// completeObjects returns the composite resources of the namespace as KIND/NAME, for shells.
-func (c *command) completeObjects(cmd *cobra.Command, args []string, _ string) (out []cobra.Completion, _ cobra.ShellCompDirective) {
-	if len(args) > 0 || c.connect() != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	for _, k := range objects.Composites() {
-		found, _ := objects.List(cmd.Context(), c.kube, k.GroupVersionKind, client.InNamespace(c.namespace)) // Shells cannot show errors.
-		for _, o := range found {
-			out = append(out, o.Resource()+"/"+o.GetName())
+// complete returns a function that completes up to n arguments with the objects of the namespace:
+// as NAME if there is one kind, otherwise as KIND/NAME.
+func (c *command) complete(n int, kinds ...objects.Kind) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, _ string) (names []cobra.Completion, _ cobra.ShellCompDirective) {
+		if len(args) >= n || c.connect() != nil {
+			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
+		for _, k := range kinds {
+			found, _ := objects.List(cmd.Context(), c.kube, k.GroupVersionKind, client.InNamespace(c.namespace)) // Shells cannot show errors.
+			for _, o := range found {
+				if len(kinds) == 1 {
+					names = append(names, o.GetName())
+				} else {
+					names = append(names, o.Resource()+"/"+o.GetName())
+				}
+			}
+		}
+		return names, cobra.ShellCompDirectiveNoFileComp
 	}
-	return out, cobra.ShellCompDirectiveNoFileComp
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"time"
 
@@ -81,8 +82,13 @@ func checkContract(out io.Writer, c *v1alpha1.SecretContract, secrets map[types.
 		return exitProblem
 	}
 
+	data := map[string][]byte{}
+	maps.Copy(data, secret.Data)
+	for key, value := range secret.StringData { // The API server merges stringData into data.
+		data[key] = []byte(value)
+	}
 	code := exitOK
-	r := contract.Evaluate(spec.Rules, secret.Data, now)
+	r := contract.Evaluate(spec.Rules, data, now)
 	for _, v := range r.Violations {
 		report("%s %s", subject(v), v.Reason)
 		code = exitProblem
@@ -163,18 +169,7 @@ func (m *manifests) read(in io.Reader, name string) error {
 			if yaml.Unmarshal(doc, s) != nil {
 				return fmt.Errorf("document %d is an invalid Secret", n)
 			}
-			m.secrets[types.NamespacedName{Namespace: s.Namespace, Name: s.Name}] = mergeStringData(s)
+			m.secrets[types.NamespacedName{Namespace: s.Namespace, Name: s.Name}] = s
 		}
 	}
-}
-
-// mergeStringData merges stringData into data, as the API server does.
-func mergeStringData(s *corev1.Secret) *corev1.Secret {
-	if s.Data == nil {
-		s.Data = map[string][]byte{}
-	}
-	for k, v := range s.StringData {
-		s.Data[k] = []byte(v)
-	}
-	return s
 }

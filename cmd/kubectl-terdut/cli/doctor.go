@@ -59,21 +59,23 @@ const providerName = "provider-terdut"
 type doctor struct {
 	*command
 
-	providerNamespace string
-	// providerRevision is the name of the active ProviderRevision.
+	// providerRevision is the name of the active ProviderRevision. checkPackages sets it.
 	providerRevision string
-	results          []result
+	// providerNamespace is the flag, until checkDeployment has found the Deployment of that revision.
+	providerNamespace string
+	results           []result
 }
 
 func (d *doctor) add(s status, message, fix string) {
 	d.results = append(d.results, result{s, message, fix})
 }
 
-// run runs all checks. A check that returns an error counts as failed.
+// run runs all checks, in an order that sets the fields above before their use. A check
+// that returns an error counts as failed.
 func (d *doctor) run(ctx context.Context, _ []string) error {
 	for _, check := range []func(context.Context) error{
 		d.checkPackages, d.checkExternalSecrets, d.checkDeployment, d.checkRBAC, d.checkAdmissionPolicies, d.checkPostgreSQL, d.checkOpenBao,
-		d.checkTokenCache, d.checkSizing,
+		d.checkChartValues,
 	} {
 		if err := check(ctx); kerrors.IsForbidden(err) {
 			d.add(failed, err.Error(), "run the command with the permissions of an administrator")
@@ -81,7 +83,8 @@ func (d *doctor) run(ctx context.Context, _ []string) error {
 			d.add(failed, err.Error(), "check the connection to the cluster")
 		}
 	}
-	err := d.print(d.results, func() {
+	anyFailed := slices.ContainsFunc(d.results, func(r result) bool { return r.Status == failed })
+	return d.printAndExit(d.results, anyFailed, func() {
 		for _, r := range d.results {
 			d.printf("%-7s  %s\n", r.Status, r.Message)
 			if r.Fix != "" {
@@ -89,7 +92,6 @@ func (d *doctor) run(ctx context.Context, _ []string) error {
 			}
 		}
 	})
-	return cmp.Or(err, problemIf(slices.ContainsFunc(d.results, func(r result) bool { return r.Status == failed })))
 }
 
 // checkPackages verifies that the provider and all functions run, with the same version.
@@ -226,7 +228,7 @@ func (d *doctor) checkPostgreSQL(ctx context.Context) error {
 			d.add(warning, fmt.Sprintf("Tenant %s does not list the login with the role %q: %s", l.Tenant, l.Role, cmp.Or(l.Error, "the provider has disabled it")),
 				"add the login again, or purge the role, see "+reasons.Page("kubectl.md#delete-it"))
 		}
-		server := objects.Field[postgresqlv1alpha1.ServerObservation](o, "status", "server")
+		server := serverStatus(o)
 		if c := server.Change; c != nil {
 			d.add(failed, fmt.Sprintf("%s of PostgreSQL has %d databases and %d roles with a new identity", o.Title(), c.Databases, c.Roles),
 				"after an upgrade or a restore, run kubectl terdut adopt --server="+o.GetName())
@@ -257,6 +259,27 @@ func (d *doctor) checkOpenBao(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// checkStore verifies the ClusterSecretStore that a provider config of OpenBao names.
+func (d *doctor) checkStore(ctx context.Context, config *objects.Object) {
+	fix := "see " + reasons.Page("platform/install.md#access-for-each-namespace")
+	gvk := schema.FromAPIVersionAndKind("external-secrets.io/v1", "ClusterSecretStore")
+	store, err := objects.Get(ctx, d.kube, gvk, "", config.Text("spec", "access", "namespaceStore"))
+	if err != nil {
+		d.add(failed, fmt.Sprintf("%s of OpenBao needs a ClusterSecretStore: %v", config.Title(), err), "create it, "+fix)
+		return
+	}
+	vault := func(path ...string) string {
+		return store.Text(append([]string{"spec", "provider", "vault"}, path...)...)
+	}
+	address := cmp.Or(config.Text("spec", "externalAddress"), config.Text("spec", "address"))
+	switch {
+	case vault("auth", "kubernetes", "serviceAccountRef", "name") == "" || vault("auth", "kubernetes", "serviceAccountRef", "namespace") != "":
+		d.add(failed, store.Title()+" does not log in from the namespace of each ExternalSecret", "use a serviceAccountRef without a namespace, "+fix)
+	case vault("server") != address || vault("path") != config.Text("spec", "mount") || vault("namespace") != config.Text("spec", "namespace"):
+		d.add(warning, store.Title()+" has another server, namespace or mount than "+config.Title(), "correct it, or set access.namespaceStore, "+fix)
+	}
 }
 
 // checkConfigs verifies that the ClusterProviderConfigs of a server work, and returns them.

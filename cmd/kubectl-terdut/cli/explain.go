@@ -27,9 +27,8 @@ func (c *command) explain() *cobra.Command {
 			"Exit codes: 0 everything is Ready, 1 something is not Ready, 2 the command failed.",
 		Example: "  kubectl terdut explain -n shop tenant/orders\n  kubectl terdut explain -n shop\n  kubectl terdut explain " +
 			"clusterproviderconfig.postgresql/default",
-		Args: cobra.MaximumNArgs(2),
-
-		ValidArgsFunction: c.completeObjects,
+		Args:              cobra.MaximumNArgs(2),
+		ValidArgsFunction: c.complete(1, objects.Composites()...),
 		RunE: c.connected(func(ctx context.Context, args []string) error {
 			if len(args) > 0 {
 				o, err := objects.Find(ctx, c.kube, c.namespace, strings.Join(args, "/"))
@@ -67,25 +66,22 @@ func (c *command) explainAll(ctx context.Context) error {
 
 // listComposites returns the composite resources of all kinds that the user can list.
 func (c *command) listComposites(ctx context.Context) (found []*objects.Object, _ error) {
-	var listErrs []error
+	var skipped []error
 	var forbidden []string
 	for _, k := range objects.Composites() {
 		listed, err := objects.List(ctx, c.kube, k.GroupVersionKind, client.InNamespace(c.namespace))
-		if kerrors.IsForbidden(err) {
-			forbidden = append(forbidden, k.Kind)
-		}
-		// Many users have permissions for some kinds only, and some packages are optional.
-		if kerrors.IsForbidden(err) || meta.IsNoMatchError(err) {
-			listErrs = append(listErrs, err)
-			continue
-		}
-		if err != nil {
+		switch {
+		case kerrors.IsForbidden(err): // Many users have permissions for some kinds only.
+			skipped, forbidden = append(skipped, err), append(forbidden, k.Kind)
+		case meta.IsNoMatchError(err): // Some packages are optional.
+			skipped = append(skipped, err)
+		case err != nil:
 			return nil, err
 		}
 		found = append(found, listed...)
 	}
-	if len(listErrs) == len(objects.Composites()) {
-		return nil, fmt.Errorf("cannot list any kind of provider-terdut: %w", listErrs[0])
+	if len(skipped) == len(objects.Composites()) {
+		return nil, fmt.Errorf("cannot list any kind of provider-terdut: %w", skipped[0])
 	}
 	if len(forbidden) > 0 {
 		c.notef("Not checked, because you have no permission to list them: %s", strings.Join(forbidden, ", "))
@@ -94,12 +90,12 @@ func (c *command) listComposites(ctx context.Context) (found []*objects.Object, 
 }
 
 func (c *command) printExplanations(ctx context.Context, all ...*objects.Object) error {
-	explanations, texts, problem := make([]*diagnosis.Explanation, len(all)), make([]string, len(all)), false
-	for i, o := range all {
+	explanations := []*diagnosis.Explanation{}
+	var texts []string
+	for _, o := range all {
 		x := diagnosis.Explain(ctx, c.kube, o, c.Now())
-		explanations[i], texts[i] = x, x.String()
-		problem = problem || x.Reason != ""
+		explanations, texts = append(explanations, x), append(texts, x.String())
 	}
-	err := c.print(explanations, func() { c.printf("%s", cmp.Or(strings.Join(texts, "\n---\n\n"), "Everything is Ready.\n")) })
-	return cmp.Or(err, problemIf(problem))
+	problemFound := slices.ContainsFunc(explanations, func(x *diagnosis.Explanation) bool { return x.Reason != "" })
+	return c.printAndExit(explanations, problemFound, func() { c.printf("%s", cmp.Or(strings.Join(texts, "\n---\n\n"), "Everything is Ready.\n")) })
 }

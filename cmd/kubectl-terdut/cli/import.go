@@ -40,7 +40,8 @@ values of the ClusterProviderConfig. You need the permissions to update that con
 
 Exit codes: 0 done, 1 the database cannot be imported or the Tenant is not Ready, 2 the command failed.`
 
-// An importer runs the command import.
+// An importer runs the command import. It inspects the database with the user's login, and prints the
+// plan. Then it creates the Tenant, and allows the import with an entry in spec.adoptions.
 type importer struct {
 	*command
 
@@ -87,8 +88,9 @@ func (i *importer) run(ctx context.Context, args []string) error {
 	if err := i.inspect(ctx, config); err != nil {
 		return err
 	}
-	// The same Tenant can continue an interrupted import.
-	if row := i.facts.DatabaseRow; !i.facts.Unregistered() && (row.State == postgresql.StateRetained || row.Owner.Key() != entry.to) {
+	// The registry is the provider's table of owners. An interrupted import leaves a row for this Tenant.
+	row := i.facts.DatabaseRow
+	if !i.facts.Unregistered() && (row.State == postgresql.StateRetained || row.Owner.Key() != entry.to) {
 		return fmt.Errorf("database %q is already registered for %s: if that object was deleted, create a Tenant and run kubectl terdut adopt",
 			i.database, row.Owner.Key())
 	}
@@ -114,14 +116,15 @@ func (i *importer) run(ctx context.Context, args []string) error {
 
 // inspect reads the server with the login of the user.
 func (i *importer) inspect(ctx context.Context, config *objects.Object) error {
-	credentials, secret := objects.Field[postgresqlv1alpha1.ClusterProviderConfig](config).Spec.Credentials, &corev1.Secret{}
+	credentials := objects.Field[postgresqlv1alpha1.ClusterProviderConfig](config).Spec.Credentials
+	secret := &corev1.Secret{}
 	if err := i.kube.Get(ctx, client.ObjectKey{Namespace: credentials.SecretRef.Namespace, Name: credentials.SecretRef.Name}, secret); err != nil {
 		return fmt.Errorf("cannot read the name of the management role: %w", err)
 	}
-	manager := strings.TrimSpace(string(secret.Data[credentials.UsernameKey]))
-	server, err := (&retained.Finder{Kube: i.kube, Config: i.configName, ErrOut: i.ErrOut}).Postgres(ctx)
-	if err != nil || server == nil {
-		return cmp.Or[error](err, exit(exitError))
+	manager := strings.TrimSpace(string(secret.Data[credentials.UsernameKey])) // The role with which the provider logs in.
+	server, err := retained.Postgres(ctx, i.kube, i.configName)
+	if err != nil {
+		return err
 	}
 	defer server.Close()
 	if i.check, err = server.CheckImport(ctx, i.database, manager); err != nil {
@@ -244,10 +247,12 @@ func (i *importer) ensureTenant(ctx context.Context) (*objects.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	got, want := objects.Field[v1alpha1.TenantSpec](tenant, "spec"), objects.Field[v1alpha1.TenantSpec](&objects.Object{Unstructured: i.manifest()}, "spec")
+	got := objects.Field[v1alpha1.TenantSpec](tenant, "spec")
+	want := objects.Field[v1alpha1.TenantSpec](&objects.Object{Unstructured: i.manifest()}, "spec")
 	sameDatabase := got.InstanceRef == want.InstanceRef && ptr.Deref(got.Database, dbname.Default(i.namespace, i.name)) == i.database
-	sameOptions := got.Import == nil && i.passwordFrom == "" || reflect.DeepEqual(got.Import, want.Import) && ptr.Equal(got.ConnectionLimit, want.ConnectionLimit)
-	if !sameDatabase || !sameOptions || got.DeletionPolicy != want.DeletionPolicy {
+	sameOptions := reflect.DeepEqual(got.Import, want.Import) && ptr.Equal(got.ConnectionLimit, want.ConnectionLimit)
+	noOptions := got.Import == nil && i.passwordFrom == ""
+	if matches := sameDatabase && (sameOptions || noOptions) && got.DeletionPolicy == want.DeletionPolicy; !matches {
 		return nil, fmt.Errorf("%s exists and differs from the plan: give it the spec above, or choose another name", tenant.Title())
 	}
 	return tenant, nil

@@ -32,15 +32,12 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/version"
 )
 
-// functions are the composition functions of this version by kind.
-func functions() map[schema.GroupVersionKind]fnv1.FunctionRunnerServiceServer {
-	server := serverfunction.New()
-	return map[schema.GroupVersionKind]fnv1.FunctionRunnerServiceServer{
-		v1alpha1.TenantGroupVersionKind:         tenantfunction.New(),
-		v1alpha1.TerdutServerGroupVersionKind:   server,
-		v1alpha1.TerdutTeamGroupVersionKind:     server,
-		v1alpha1.SecretContractGroupVersionKind: contractfunction.New(),
-	}
+// functions are the composition functions that are compiled into this plugin, by kind.
+var functions = map[schema.GroupVersionKind]fnv1.FunctionRunnerServiceServer{
+	v1alpha1.TenantGroupVersionKind:         tenantfunction.New(),
+	v1alpha1.TerdutServerGroupVersionKind:   serverfunction.New(),
+	v1alpha1.TerdutTeamGroupVersionKind:     serverfunction.New(),
+	v1alpha1.SecretContractGroupVersionKind: contractfunction.New(),
 }
 
 func (c *command) preview() *cobra.Command {
@@ -66,18 +63,18 @@ func (c *command) runPreview(ctx context.Context, _ []string) error {
 		c.namespace = metav1.NamespaceAll
 	}
 	p := &previewer{
-		functions: functions(), changes: []change{},
+		changes: []change{},
 		cluster: &snapshot{kube: c.kube, namespace: c.namespace, lists: map[listKey]map[string]*objects.Object{}},
 		merger:  merger{schemas: openapi3.NewRoot(api.OpenAPIV3()), versions: map[schema.GroupVersion]apiVersion{}},
 	}
 	if err := p.run(ctx); err != nil {
 		return err
 	}
-	err = c.print(p.changes, func() { c.printChanges(p) })
+	err = c.printAndExit(p.changes, len(p.changes) > 0, func() { c.printChanges(p) })
 	if len(p.skipped) > 0 {
 		return fmt.Errorf("cannot preview all objects:\n  %s", strings.Join(p.skipped, "\n  "))
 	}
-	return cmp.Or(err, problemIf(len(p.changes) > 0))
+	return err
 }
 
 // A change is an object that an upgrade would change.
@@ -97,11 +94,12 @@ func changeOf(u *objects.Object, owner, action string, fields ...fieldChange) ch
 	return change{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName(), Owner: owner, Action: action, Fields: fields}
 }
 
-// A previewer finds what the functions of this version would change.
+// A previewer finds what the functions of this version would change. For each composite resource, it
+// does what Crossplane does, without writing: it reads the composed resources, calls the function,
+// and applies the result to copies of the live objects.
 type previewer struct {
-	functions map[schema.GroupVersionKind]fnv1.FunctionRunnerServiceServer
-	cluster   *snapshot
-	merger    merger
+	cluster *snapshot
+	merger  merger
 
 	checked int
 	changes []change
@@ -138,13 +136,16 @@ func (p *previewer) run(ctx context.Context) error {
 	return nil
 }
 
-// preview returns what changes for a composite resource or claim.
-func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, subject *objects.Object) ([]change, error) {
-	xr, owner := subject, subject.Title()
-	if r := subject.CompositeRef(); r != nil {
+// preview returns what changes for o, which is a composite resource or a claim.
+func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, o *objects.Object) ([]change, error) {
+	xr, owner := o, o.Title()
+	if ref := o.CompositeRef(); ref != nil { // The function gets the composite resource of a claim.
 		var err error
-		if xr, err = p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Name: r.Name}); err != nil || xr == nil {
-			return nil, cmp.Or(err, fmt.Errorf("%s %q does not exist", r.Kind, r.Name))
+		if xr, err = p.cluster.get(ctx, ref.GroupVersionKind(), types.NamespacedName{Name: ref.Name}); err != nil {
+			return nil, err
+		}
+		if xr == nil {
+			return nil, fmt.Errorf("%s %q does not exist", ref.Kind, ref.Name)
 		}
 	}
 	if err := p.checkPipeline(ctx, cmp.Or(xr.Text("spec", "crossplane", "compositionRef", "name"), xr.Text("spec", "compositionRef", "name"))); err != nil {
@@ -154,13 +155,13 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 	if err != nil {
 		return nil, err
 	}
-	rsp, err := p.call(ctx, p.functions[gvk], xr, observed)
+	rsp, err := p.call(ctx, functions[gvk], xr, observed)
 	if err != nil {
 		return nil, err
 	}
 	for _, r := range rsp.GetResults() {
 		if r.GetSeverity() == fnv1.Severity_SEVERITY_FATAL {
-			c := changeOf(subject, owner, "Fail")
+			c := changeOf(o, owner, "Fail")
 			c.Message = r.GetMessage()
 			return []change{c}, nil
 		}
@@ -178,7 +179,7 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, su
 	if err != nil || len(fields) == 0 {
 		return nil, err
 	}
-	return []change{changeOf(subject, owner, "Update", fields...)}, nil
+	return []change{changeOf(o, owner, "Update", fields...)}, nil
 }
 
 // observe returns the composed resources of a composite resource, by their name in the function.
@@ -219,40 +220,34 @@ const maxCalls = 6
 // call calls a function like Crossplane, until it has the resources that it requires.
 func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer, xr *objects.Object,
 	observed map[string]*objects.Object) (*fnv1.RunFunctionResponse, error) {
-	composite, err := structpb.NewStruct(xr.Object)
+	composite, err := encode(xr)
 	if err != nil {
-		return nil, fmt.Errorf("cannot encode it for the function: %w", err)
+		return nil, err
 	}
 	req := &fnv1.RunFunctionRequest{
 		Meta: &fnv1.RequestMeta{Capabilities: []fnv1.Capability{
 			fnv1.Capability_CAPABILITY_CAPABILITIES, fnv1.Capability_CAPABILITY_REQUIRED_RESOURCES, fnv1.Capability_CAPABILITY_CONDITIONS,
 		}},
-		Observed:          &fnv1.State{Composite: &fnv1.Resource{Resource: composite}, Resources: map[string]*fnv1.Resource{}},
+		Observed:          &fnv1.State{Composite: composite, Resources: map[string]*fnv1.Resource{}},
 		RequiredResources: map[string]*fnv1.Resources{},
 	}
 	for name, u := range observed {
-		s, err := structpb.NewStruct(u.Object)
-		if err != nil {
-			return nil, fmt.Errorf("cannot encode %s %q for the function: %w", u.GetKind(), u.GetName(), err)
+		if req.Observed.Resources[name], err = encode(u); err != nil {
+			return nil, err
 		}
-		req.Observed.Resources[name] = &fnv1.Resource{Resource: s}
 	}
 	for range maxCalls {
 		rsp, err := f.RunFunction(ctx, req)
 		if err != nil {
 			return nil, fmt.Errorf("cannot call the function: %w", err)
 		}
-		complete := true
+		provided := len(req.GetRequiredResources())
 		for name, selector := range rsp.GetRequirements().GetResources() {
-			if _, ok := req.GetRequiredResources()[name]; ok {
-				continue
-			}
-			complete = false
 			if req.RequiredResources[name], err = p.cluster.required(ctx, selector); err != nil {
 				return nil, err
 			}
 		}
-		if complete {
+		if len(req.GetRequiredResources()) == provided { // The function has required nothing new.
 			return rsp, nil
 		}
 	}
@@ -283,8 +278,8 @@ func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner string,
 		want.SetNamespace(live.GetNamespace())
 		want.SetGenerateName(live.GetGenerateName())
 		want.SetOwnerReferences(live.GetOwnerReferences())
-		want.SetLabels(withKeys(want.GetLabels(), live.GetLabels(), "crossplane.io/composite", objects.LabelClaim, "crossplane.io/claim-namespace"))
-		want.SetAnnotations(withKeys(want.GetAnnotations(), live.GetAnnotations(), annotationResourceName))
+		copyMetadata(want, live, "labels", "crossplane.io/composite", objects.LabelClaim, "crossplane.io/claim-namespace")
+		copyMetadata(want, live, "annotations", annotationResourceName)
 		fields, err := p.merger.apply(live, want, "apiextensions.crossplane.io/composed", "")
 		if err != nil {
 			return nil, err
@@ -296,17 +291,22 @@ func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner string,
 	return out, nil
 }
 
-// withKeys copies the given keys from the map from to m, and returns m.
-func withKeys(m, from map[string]string, keys ...string) map[string]string {
-	for _, k := range keys {
-		if v, ok := from[k]; ok {
-			if m == nil {
-				m = map[string]string{}
-			}
-			m[k] = v
+// copyMetadata copies some labels or annotations, if the source has them.
+func copyMetadata(to, from *objects.Object, field string, keys ...string) {
+	for _, key := range keys {
+		if value := from.Text("metadata", field, key); value != "" {
+			_ = unstructured.SetNestedField(to.Object, value, "metadata", field, key) // Both fields are maps.
 		}
 	}
-	return m
+}
+
+// encode returns an object for the request to a function.
+func encode(o *objects.Object) (*fnv1.Resource, error) {
+	s, err := structpb.NewStruct(o.Object)
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode %s for the function: %w", o.Title(), err)
+	}
+	return &fnv1.Resource{Resource: s}, nil
 }
 
 // decode returns an object in the result of a function.
@@ -401,7 +401,8 @@ func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector
 	if err != nil {
 		return nil, err
 	}
-	matching, out := labels.SelectorFromSet(selector.GetMatchLabels().GetLabels()), &fnv1.Resources{}
+	matching := labels.SelectorFromSet(selector.GetMatchLabels().GetLabels())
+	out := &fnv1.Resources{}
 	for _, key := range slices.Sorted(maps.Keys(found)) {
 		u := found[key]
 		_, byName := selector.GetMatch().(*fnv1.ResourceSelector_MatchName)
@@ -410,11 +411,11 @@ func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector
 		if otherNamespace || otherName || !matching.Matches(labels.Set(u.GetLabels())) {
 			continue
 		}
-		r, err := structpb.NewStruct(u.Object)
+		r, err := encode(u)
 		if err != nil {
-			return nil, fmt.Errorf("cannot encode %s %q for the function: %w", u.GetKind(), u.GetName(), err)
+			return nil, err
 		}
-		out.Items = append(out.Items, &fnv1.Resource{Resource: r})
+		out.Items = append(out.Items, r)
 	}
 	return out, nil
 }

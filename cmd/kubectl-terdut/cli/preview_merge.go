@@ -23,8 +23,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 )
 
-// A merger computes the result of a server-side apply. A dry run on the API server would need the
-// permission to change the objects, and would reject fields that only the new version has.
+// A merger computes for kubectl terdut preview which fields a server-side apply would change. It
+// merges like the API server, sets the defaults of the schema, and compares the result with the live
+// object. A dry run would need the permission to write, and would reject fields of a newer version.
 type merger struct {
 	schemas openapi3.Root
 
@@ -38,8 +39,8 @@ type apiVersion struct {
 	schemas map[string]*spec.Schema
 }
 
-// apply returns the fields that change when a manager applies an object. The manager's name can have
-// a suffix.
+// apply returns the fields that change when a field manager applies want. manager is a prefix,
+// because Crossplane appends a hash of the composite resource to the name.
 func (m *merger) apply(live, want *objects.Object, manager, subresource string) ([]fieldChange, error) {
 	gvk := live.GroupVersionKind()
 	api, err := m.version(gvk.GroupVersion())
@@ -139,15 +140,9 @@ func (v apiVersion) setDefaults(s *spec.Schema, value any) {
 }
 
 // normalize converts whole numbers to int64, as in objects that were read from the cluster.
-func normalize(value any) any {
-	var out any
-	b, err := json.Marshal(value)
-	if err == nil {
-		err = json.Unmarshal(b, &out)
-	}
-	if err != nil {
-		return value // It comes from JSON, so this does not happen.
-	}
+func normalize(value any) (out any) {
+	b, _ := json.Marshal(value) // The value comes from JSON, so neither step fails.
+	_ = json.Unmarshal(b, &out)
 	return out
 }
 

@@ -1,19 +1,23 @@
 package cli
 
 import (
-	"cmp"
+	"bufio"
 	"context"
+	"errors"
 	"fmt"
-	"strconv"
+	"slices"
 	"strings"
-	"text/tabwriter"
-	"unicode"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
 	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/retained"
+	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
+
+// The commands retained and purge list and delete the databases, roles, KV secrets and keys that
+// were kept when their owning object was deleted.
 
 const loginHelp = `Databases and KV secrets are read with your own logins. Address and CA are those of the ClusterProviderConfigs. If you connect in another
 way, for example through a forwarded port, set the other variables, which have the same meaning as for psql and bao:
@@ -45,51 +49,123 @@ func (c *command) retained() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			err = c.print(found, func() {
-				if len(found) > 0 {
-					c.printRetained(found)
-				} else if !f.Incomplete {
+			return c.printAndExit(found, f.Incomplete, func() {
+				c.printRetained(found)
+				if len(found) == 0 && !f.Incomplete {
 					c.printf("Nothing is retained.\n")
 				}
 			})
-			return cmp.Or(err, problemIf(f.Incomplete))
 		}),
 	}
 	return c.withOutput(addFinderFlags(cmd, f))
 }
 
-func (c *command) printRetained(all []retained.Item) {
-	w := tabwriter.NewWriter(c.Out, 0, 0, 3, ' ', 0)
-	_, _ = fmt.Fprintln(w, "KIND\tNAME\tOWNER\tAGE\tSIZE")
-	for _, item := range all {
-		age, size := "-", "-"
+func (c *command) printRetained(items []retained.Item) {
+	var rows [][]cell
+	for _, item := range items {
+		var age, size string
 		if !item.Since.IsZero() {
 			age = duration.HumanDuration(c.Now().Sub(item.Since.Time))
 		}
 		if item.Bytes != nil {
 			size = humanBytes(*item.Bytes)
 		}
-		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", item.Kind, printable(item.Name), item.Owner, age, size)
+		rows = append(rows, []cell{{"kind", item.Kind}, {"name", item.Name}, {"owner", item.Owner}, {"age", age}, {"size", size}})
 	}
-	_ = w.Flush()
+	printTable(c.Out, rows)
 }
 
-// printable quotes a name that could change other lines of the terminal. Users can choose the names
-// of databases, with almost all characters.
-func printable(name string) string {
-	if strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return strconv.Quote(name)
+func (c *command) purge() *cobra.Command {
+	finder, confirmation := &retained.Finder{Out: c.Out, ErrOut: c.ErrOut}, ""
+	purge := &cobra.Command{
+		Use:   "purge OWNER|NAME",
+		Short: "Delete what a deleted object left behind, after a confirmation",
+		Long: "Delete what a deleted object left behind: everything of an OWNER, or the one with a NAME, both as in kubectl terdut retained. A database is\n" +
+			"deleted with its role. You need a backup to restore it.\n\n" +
+			"The command lists the data first, and deletes it after you have typed the argument again. It never deletes data of objects that exist,\n" +
+			"data that the provider has not marked as retained, an imported database, or a database with open sessions.\n\n" + loginHelp,
+		Example: "  kubectl terdut purge shop/orders",
+		Args:    cobra.ExactArgs(1),
+		RunE:    c.connected(func(ctx context.Context, args []string) error { return c.runPurge(ctx, finder, args[0], confirmation) }),
 	}
-	return name
+	purge.Flags().StringVar(&confirmation, "confirm", "", "The argument again, instead of typing it. For scripts.")
+	return addFinderFlags(purge, finder)
 }
 
-// humanBytes returns a size such as 12Mi.
-func humanBytes(n int64) string {
-	for _, unit := range []string{"", "Ki", "Mi"} {
-		if n < 10*1024 {
-			return strconv.FormatInt(n, 10) + unit
+// runPurge deletes the item with this name, or all items of the owner NAMESPACE/NAME.
+func (c *command) runPurge(ctx context.Context, finder *retained.Finder, name, confirmation string) error {
+	finder.Kube = c.kube
+	all, err := finder.List(ctx)
+	if err != nil {
+		return err
+	}
+	all = slices.DeleteFunc(all, func(item retained.Item) bool { return item.Owner != name && item.Name != name })
+	if len(all) == 0 {
+		return fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", name)
+	}
+	c.printRetained(all)
+	var owners []string
+	for _, item := range all {
+		if item.Remove == nil {
+			return fmt.Errorf("nothing was deleted: %s is not marked as retained, because its object disappeared while the server did not answer, "+
+				"or in another way. To delete it, see %s", item, reasons.Page("kubectl.md#delete-it"))
 		}
-		n /= 1024
+		owners = append(owners, item.Owner)
 	}
-	return fmt.Sprintf("%dGi", n)
+	if err := c.warnIfRecreated(ctx, slices.Compact(slices.Sorted(slices.Values(owners)))); err != nil {
+		return err
+	}
+	if confirmation == "" {
+		c.printf("\nThis deletes the data above permanently. Type %s to confirm: ", name)
+		confirmation = c.readLine(ctx)
+	}
+	if confirmation != name {
+		return errors.New("not confirmed, nothing was deleted")
+	}
+	incomplete := finder.Incomplete && slices.Contains(owners, name) // An owner may have more data on a server that List skipped.
+	for _, item := range all {
+		roleKept, err := item.Remove(ctx)
+		if err != nil {
+			return fmt.Errorf("cannot delete %s: %w", item, err)
+		}
+		incomplete = incomplete || roleKept
+		// A role that is needed elsewhere stays. Its database is deleted anyway.
+		if itemKept := roleKept && item.Kind == retained.KindRole; !itemKept {
+			c.printf("Deleted %s.\n", item)
+		}
+	}
+	if incomplete {
+		return exit(exitProblem)
+	}
+	return nil
+}
+
+// warnIfRecreated prints the objects that have the namespace and name of a deleted owner.
+func (c *command) warnIfRecreated(ctx context.Context, owners []string) error {
+	for _, owner := range owners {
+		namespace, ownerName, _ := strings.Cut(owner, "/")
+		recreated, err := objects.CompositesNamed(ctx, c.kube, namespace, ownerName)
+		if err != nil {
+			return fmt.Errorf("cannot check whether %s exists again: %w", owner, err)
+		}
+		for _, o := range recreated {
+			c.printf("\n%s exists again, and may need this data.\n", o.Title())
+		}
+	}
+	return nil
+}
+
+// readLine returns a line of the input. It is empty without input, and after Ctrl-C.
+func (c *command) readLine(ctx context.Context) string {
+	answer := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(c.In).ReadString('\n')
+		answer <- strings.TrimSpace(line)
+	}()
+	select {
+	case line := <-answer:
+		return line
+	case <-ctx.Done(): // This does not end the read.
+		return ""
+	}
 }

@@ -6,12 +6,14 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -47,7 +49,8 @@ const (
 	keyCA            = "ca.crt"
 )
 
-// A setup connects the provider to its servers.
+// A setup connects the provider to its servers. It checks the flags and the cluster, creates the
+// provider's logins on the servers, and creates the ClusterProviderConfigs.
 type setup struct {
 	*command
 
@@ -57,11 +60,13 @@ type setup struct {
 	postgresHost, openbaoURL string
 	postgresPort             int64
 	timeout                  time.Duration
-	// specFlags has the values that the user has set, by field name in a ClusterProviderConfig.
-	specFlags          map[string]any
-	sslMode            string
-	plaintextPasswords bool
-	bao                *api.Client
+	sslMode                  string
+	plaintextPasswords       bool
+
+	// specFlags has the flags that the user has set, by field name in a ClusterProviderConfig.
+	specFlags map[string]any
+	// bao has the token of the user.
+	bao *api.Client
 }
 
 func (c *command) setup() *cobra.Command {
@@ -91,12 +96,17 @@ func (c *command) setup() *cobra.Command {
 	return cmd
 }
 
-func (s *setup) run(ctx context.Context, _ []string) error {
+func (s *setup) run(ctx context.Context, _ []string) (err error) {
 	if os.Getenv("PGHOST") == "" || os.Getenv("BAO_ADDR") == "" || os.Getenv("BAO_TOKEN") == "" {
 		return errors.New("set PGHOST, PGUSER and PGPASSWORD for PostgreSQL, and BAO_ADDR and BAO_TOKEN for OpenBao")
 	}
+	if s.bao, err = api.NewClient(api.DefaultConfig()); err != nil {
+		return fmt.Errorf("cannot use the BAO_* variables: %w", err)
+	}
+	s.specFlags = map[string]any{"host": s.postgresHost, "port": s.postgresPort, "sslMode": s.sslMode, "address": s.openbaoURL}
+	maps.DeleteFunc(s.specFlags, func(_ string, value any) bool { return value == "" || value == int64(0) })
 	for _, step := range []func(context.Context) error{
-		s.setAddresses, s.checkSSLMode, s.waitForPackages, s.checkExistingConfigs, s.preparePostgreSQL, s.prepareEngine, s.prepareAuth, s.createConfigs,
+		s.setAddresses, s.setSSLMode, s.waitForPackages, s.checkExistingConfigs, s.preparePostgreSQL, s.prepareEngine, s.prepareAuth, s.createConfigs,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -108,44 +118,38 @@ func (s *setup) run(ctx context.Context, _ []string) error {
 	if err := s.waitForConfigs(ctx); err != nil {
 		return err
 	}
-	_, _ = fmt.Fprintln(s.Out, "\nThe provider uses both servers. Run kubectl terdut doctor to check the whole installation.")
+	s.printf("\nThe provider uses both servers. Run kubectl terdut doctor to check the whole installation.\n")
 	return nil
 }
 
 // setAddresses sets the addresses at which the cluster reaches the servers. Unset flags default to
 // PGHOST, PGPORT and BAO_ADDR. It rejects a default that is a loopback address or a Unix socket.
 func (s *setup) setAddresses(context.Context) error {
-	s.specFlags = map[string]any{}
-	if s.postgresPort != 0 {
-		s.specFlags["port"] = s.postgresPort
-	}
-	if s.postgresHost != "" {
-		s.specFlags["host"] = s.postgresHost
-	} else if s.postgresHost = os.Getenv("PGHOST"); isLocal(s.postgresHost) {
-		return errors.New("the cluster cannot use the address in PGHOST: set --postgres-host")
-	}
-	if s.openbaoURL != "" {
-		s.specFlags["address"] = s.openbaoURL
-	} else if s.openbaoURL = os.Getenv("BAO_ADDR"); isLocal(s.openbaoURL) {
-		return errors.New("the cluster cannot use the address in BAO_ADDR: set --openbao-address")
-	}
-	// With PGHOSTADDR, PGPORT is often the local end of a port-forward.
-	if s.specFlags["host"] == nil && s.postgresPort == 0 && os.Getenv("PGHOSTADDR") == "" {
+	// With --postgres-host or PGHOSTADDR, PGPORT is often the local end of a port-forward.
+	if s.postgresPort == 0 && s.postgresHost == "" && os.Getenv("PGHOSTADDR") == "" {
 		s.postgresPort, _ = strconv.ParseInt(os.Getenv("PGPORT"), 10, 64) // The login reports an invalid port.
 	}
+	if s.postgresHost == "" && isLocal(os.Getenv("PGHOST")) {
+		return errors.New("the cluster cannot use the address in PGHOST: set --postgres-host")
+	}
+	if s.openbaoURL == "" && isLocal(os.Getenv("BAO_ADDR")) {
+		return errors.New("the cluster cannot use the address in BAO_ADDR: set --openbao-address")
+	}
+	s.postgresHost = cmp.Or(s.postgresHost, os.Getenv("PGHOST"))
 	s.postgresPort = cmp.Or(s.postgresPort, 5432)
+	s.openbaoURL = cmp.Or(s.openbaoURL, os.Getenv("BAO_ADDR"))
 	return nil
 }
 
-// checkSSLMode validates the SSL mode for the cluster. PGSSLMODE only applies to the user's own login,
-// which often goes through a port-forward.
-func (s *setup) checkSSLMode(context.Context) error {
-	weak, own := []string{postgresql.SSLDisable, postgresql.SSLRequire, postgresql.SSLVerifyCA}, os.Getenv("PGSSLMODE")
-	if s.sslMode != "" {
-		s.specFlags["sslMode"] = s.sslMode
-	} else if s.sslMode = postgresql.SSLVerifyFull; slices.Contains(weak, own) {
+// setSSLMode sets and validates the SSL mode for the cluster. PGSSLMODE only applies to the user's
+// own login, which often goes through a port-forward.
+func (s *setup) setSSLMode(context.Context) error {
+	weak := []string{postgresql.SSLDisable, postgresql.SSLRequire, postgresql.SSLVerifyCA}
+	own := os.Getenv("PGSSLMODE")
+	if s.sslMode == "" && slices.Contains(weak, own) {
 		s.notef("PGSSLMODE=%s applies only to your login. A new config gets verify-full, unless you set --postgres-ssl-mode.", own)
 	}
+	s.sslMode = cmp.Or(s.sslMode, postgresql.SSLVerifyFull)
 	switch {
 	case s.plaintextPasswords && (s.sslMode != postgresql.SSLVerifyFull || own != postgresql.SSLVerifyFull):
 		return errors.New("--plaintext-passwords needs verify-full in PGSSLMODE and --postgres-ssl-mode")
@@ -243,11 +247,21 @@ func (s *setup) preparePostgreSQL(ctx context.Context) error {
 	})
 }
 
-// prepareEngine connects to OpenBao, and creates the KV engine.
-func (s *setup) prepareEngine(ctx context.Context) (err error) {
-	if s.bao, err = api.NewClient(api.DefaultConfig()); err != nil {
-		return fmt.Errorf("cannot use the BAO_* variables: %w", err)
+// secretValue returns a value of a Secret, or "" if the Secret does not exist.
+func (s *setup) secretValue(ctx context.Context, name, key string) (string, error) {
+	found := &corev1.Secret{}
+	err := s.kube.Get(ctx, client.ObjectKey{Namespace: s.providerNamespace, Name: name}, found)
+	if err != nil && !kerrors.IsNotFound(err) {
+		return "", fmt.Errorf("cannot read Secret %q: %w", name, err)
 	}
+	if err == nil && len(found.Data[key]) == 0 {
+		return "", fmt.Errorf("the Secret %q has no key %q: add it, or delete the Secret", name, key)
+	}
+	return string(found.Data[key]), nil
+}
+
+// prepareEngine creates the KV engine.
+func (s *setup) prepareEngine(ctx context.Context) error {
 	mounts, err := s.bao.Sys().ListMountsWithContext(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list the engines of OpenBao: %w", err)
@@ -302,19 +316,6 @@ func (s *setup) ensureRole(ctx context.Context, name, policy string, role map[st
 	})
 }
 
-// secretValue returns a value of a Secret, or "" if the Secret does not exist.
-func (s *setup) secretValue(ctx context.Context, name, key string) (string, error) {
-	found := &corev1.Secret{}
-	err := s.kube.Get(ctx, client.ObjectKey{Namespace: s.providerNamespace, Name: name}, found)
-	if err != nil && !kerrors.IsNotFound(err) {
-		return "", fmt.Errorf("cannot read Secret %q: %w", name, err)
-	}
-	if err == nil && len(found.Data[key]) == 0 {
-		return "", fmt.Errorf("the Secret %q has no key %q: add it, or delete the Secret", name, key)
-	}
-	return string(found.Data[key]), nil
-}
-
 func (s *setup) createSecret(ctx context.Context, name string, data map[string][]byte) error {
 	return s.create(fmt.Sprintf("Secret %s/%s", s.providerNamespace, name), func() error {
 		return s.kube.Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.providerNamespace, Name: name}, Data: data})
@@ -366,15 +367,36 @@ func (s *setup) ensureCA(ctx context.Context, spec map[string]any, variable, nam
 	return s.createSecret(ctx, name, map[string][]byte{keyCA: b})
 }
 
+// ensureStore creates the ClusterSecretStore through which External Secrets reads the KV secrets.
+// config is the spec of the provider config of OpenBao.
+func (s *setup) ensureStore(ctx context.Context, config map[string]any) error {
+	vault := map[string]any{"server": config["address"], "path": config["mount"]}
+	if namespace, ok := config["namespace"]; ok {
+		vault["namespace"] = namespace
+	}
+	if config["caBundleRef"] != nil {
+		vault["caProvider"] = map[string]any{"type": "Secret", "namespace": s.providerNamespace, "name": secretOpenBaoCA, "key": keyCA}
+	}
+	err := s.ensureObject(ctx, "ClusterSecretStore "+install.NamespaceAccess, install.NamespaceStore(vault))
+	if meta.IsNoMatchError(err) {
+		return fmt.Errorf("install External Secrets, and run setup again: %w", err)
+	}
+	return err
+}
+
 func (s *setup) ensureConfig(ctx context.Context, gvk schema.GroupVersionKind, spec map[string]any) error {
-	if _, err := objects.Get(ctx, s.kube, gvk, "", "default"); !kerrors.IsNotFound(err) {
+	return s.ensureObject(ctx, "ClusterProviderConfig default of "+gvk.Group, newManifest(gvk, "default", spec))
+}
+
+// ensureObject creates a cluster-scoped object unless it exists. A dry run prints its manifest.
+func (s *setup) ensureObject(ctx context.Context, what string, u *unstructured.Unstructured) error {
+	if _, err := objects.Get(ctx, s.kube, u.GroupVersionKind(), "", u.GetName()); !kerrors.IsNotFound(err) {
 		return err
 	}
-	u := newManifest(gvk, "default", spec)
 	if s.dryRun {
 		return s.printManifest(u)
 	}
-	return s.create("ClusterProviderConfig default of "+gvk.Group, func() error { return s.kube.Create(ctx, u) })
+	return s.create(what, func() error { return s.kube.Create(ctx, u) })
 }
 
 // checkExistingConfigs returns an error if a ClusterProviderConfig differs from the flags. Then
@@ -405,37 +427,38 @@ func (s *setup) checkExistingConfigs(ctx context.Context) error {
 // waitForPackages waits until the API server serves the kinds of the packages, so that setup can run
 // right after they were applied.
 func (s *setup) waitForPackages(ctx context.Context) error {
-	var missing schema.GroupVersionKind
-	announced := false
-	err := wait.PollUntilContextTimeout(ctx, time.Second, s.timeout, true, func(context.Context) (bool, error) {
-		for _, gvk := range []schema.GroupVersionKind{
-			objects.PostgreSQLConfig, objects.OpenBaoConfig,
-			postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind, v1alpha1.TenantGroupVersionKind,
-		} {
-			missing = gvk // After a timeout, the last kind that was checked is the missing one.
-			if served, err := objects.Serves(ctx, s.kube, gvk); err != nil {
-				return false, err
-			} else if served {
-				continue
-			}
-			packages, err := objects.Packages(ctx, s.kube)
-			noPackages, noCrossplane := err == nil && len(packages) == 0, meta.IsNoMatchError(err)
-			if noPackages || noCrossplane { // Waiting would not help.
-				err = fmt.Errorf("the cluster does not know the kind %s: install the packages first, see %s",
-					missing.Kind, reasons.Page("platform/install.md#4-the-packages"))
-			}
-			if err == nil && !announced {
-				_, _ = fmt.Fprintln(s.Out, "Waiting until the packages are installed.")
-				announced = true
-			}
-			return false, err
+	var missing string
+	announce := sync.OnceFunc(func() { s.printf("Waiting until the packages are installed.\n") })
+	err := wait.PollUntilContextTimeout(ctx, time.Second, s.timeout, true, func(context.Context) (_ bool, err error) {
+		if missing, err = s.missingKind(ctx); err != nil || missing == "" {
+			return true, err
 		}
-		return true, nil
+		packages, err := objects.Packages(ctx, s.kube)
+		noPackages, noCrossplane := err == nil && len(packages) == 0, meta.IsNoMatchError(err)
+		if noPackages || noCrossplane { // Waiting would not help.
+			return false, fmt.Errorf("the cluster does not know the kind %s: install the packages first, see %s",
+				missing, reasons.Page("platform/install.md#4-the-packages"))
+		}
+		announce()
+		return false, err
 	})
 	if wait.Interrupted(err) && ctx.Err() == nil {
-		return fmt.Errorf("the cluster does not know the kind %s yet. Run kubectl terdut doctor to see what is wrong with the packages", missing.Kind)
+		return fmt.Errorf("the cluster does not know the kind %s yet. Run kubectl terdut doctor to see what is wrong with the packages", missing)
 	}
 	return err
+}
+
+// missingKind returns a kind that Tenants need and the API server does not serve, or "".
+func (s *setup) missingKind(ctx context.Context) (string, error) {
+	for _, gvk := range []schema.GroupVersionKind{
+		objects.PostgreSQLConfig, objects.OpenBaoConfig,
+		postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind, v1alpha1.TenantGroupVersionKind,
+	} {
+		if served, err := objects.Serves(ctx, s.kube, gvk); !served {
+			return gvk.Kind, err
+		}
+	}
+	return "", nil
 }
 
 // waitForConfigs waits until the provider has connected to both servers.

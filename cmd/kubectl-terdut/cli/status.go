@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -122,7 +121,7 @@ func (c *command) attachToTenants(ctx context.Context, composites []*objects.Obj
 		c.notef("Some columns are empty: %v", err)
 	}
 	for _, o := range slices.Concat(databases, logins) {
-		name := o.GetLabels()[objects.LabelClaim]
+		name := o.GetLabels()[objects.LabelClaim] // If the Tenant is a claim, it is not the controller.
 		if owner := metav1.GetControllerOf(o); owner != nil && owner.Kind == v1alpha1.TenantGroupVersionKind.Kind {
 			name = owner.Name
 		}
@@ -152,21 +151,23 @@ func (c *command) objectStatus(o *objects.Object) objectStatus {
 // credentialStatus describes the credential of a login, or of the owner role if login is empty.
 func (c *command) credentialStatus(o *objects.Object, login string) credentialStatus {
 	spec, observed := objects.Field[v1alpha1.TenantSpec](o, "spec"), objects.Field[v1alpha1.TenantStatus](o, "status")
-	entry, credential := v1alpha1.TenantLogin{Access: postgresqlv1alpha1.AccessOwner, Rotation: spec.Rotation}, observed.Credential
-	for _, l := range spec.Logins {
-		if l.Name == login {
-			entry, credential = l, nil
-		}
+	// The owner role is described like a login with the access Owner.
+	entry := v1alpha1.TenantLogin{Access: postgresqlv1alpha1.AccessOwner, Rotation: spec.Rotation}
+	credential := observed.Credential
+	if i := slices.Index(loginNames(o), login); i >= 0 {
+		entry, credential = spec.Logins[i], nil
 	}
-	for _, l := range observed.Logins {
-		if l.Name == login {
-			credential = l.Credential
-		}
+	if i := slices.IndexFunc(observed.Logins, func(l v1alpha1.TenantLoginStatus) bool { return l.Name == login }); i >= 0 {
+		credential = observed.Logins[i].Credential
 	}
 	return credentialStatus{
-		TenantCredential: ptr.Deref(credential, v1alpha1.TenantCredential{}), rotation: ptr.Deref(entry.Rotation, v1alpha1.TenantRotation{}),
-		Login: login, Access: entry.Access, Secret: credentialRef{o.GetNamespace(), o.GetName(), login}.secret(o),
-		ValidUntil: entry.ValidUntil, Expired: entry.ValidUntil != nil && !entry.ValidUntil.After(c.Now()),
+		TenantCredential: ptr.Deref(credential, v1alpha1.TenantCredential{}),
+		Login:            login,
+		Access:           entry.Access,
+		Secret:           credentialRef{o.GetNamespace(), o.GetName(), login}.secret(o),
+		ValidUntil:       entry.ValidUntil,
+		Expired:          entry.ValidUntil != nil && !entry.ValidUntil.After(c.Now()),
+		rotation:         ptr.Deref(entry.Rotation, v1alpha1.TenantRotation{}),
 	}
 }
 
@@ -182,10 +183,13 @@ func (c *command) printStatuses(statuses []objectStatus, withCredentials bool) {
 				rows = append(rows, c.statusRow(s))
 			}
 		}
-		c.printTable(rows)
+		if len(rows) > 0 {
+			printTable(c.Out, rows)
+			c.printf("\n")
+		}
 	}
-	if withCredentials {
-		for _, s := range statuses {
+	for _, s := range statuses {
+		if withCredentials && len(s.Credentials) > 0 {
 			c.printCredentials(s.Credentials)
 		}
 	}
@@ -199,7 +203,7 @@ func (c *command) statusRow(s objectStatus) []cell {
 	for _, column := range statusColumns[s.Kind] {
 		row = append(row, cell{column.name, fmt.Sprint(cmp.Or(s.Details[column.name], ""))})
 	}
-	if len(s.Credentials) == 0 {
+	if s.Kind != v1alpha1.TenantGroupVersionKind.Kind {
 		return row
 	}
 	var size, connections, previous string
@@ -212,8 +216,8 @@ func (c *command) statusRow(s objectStatus) []cell {
 	for _, credential := range s.Credentials {
 		if p := credential.Previous; p != nil && (len(p.Users) > 0 || p.Overdue) {
 			previous = "in use"
-		} else if p != nil {
-			previous = cmp.Or(previous, "valid")
+		} else if p != nil && previous == "" {
+			previous = "valid"
 		}
 	}
 	return append(row, cell{"size", size}, cell{"connections", connections}, cell{"logins", strconv.Itoa(len(s.Credentials) - 1)},
@@ -234,7 +238,8 @@ func (c *command) printCredentials(credentials []credentialStatus) {
 			c.passwordAge(s), {"valid-until", until},
 		})
 	}
-	c.printTable(rows)
+	printTable(c.Out, rows)
+	c.printf("\n")
 	for _, s := range credentials {
 		if s.Previous != nil {
 			c.printf("%s\n", printable(s.Previous.Summary()))
@@ -248,26 +253,4 @@ func (c *command) passwordAge(s credentialStatus) cell {
 		age.text = duration.HumanDuration(max(0, c.Now().Sub(s.CreatedTime.Time)))
 	}
 	return age
-}
-
-type cell struct{ column, text string }
-
-// printTable prints rows with the same columns, and an empty line after them.
-func (c *command) printTable(rows [][]cell) {
-	if len(rows) == 0 {
-		return
-	}
-	w := tabwriter.NewWriter(c.Out, 0, 0, 3, ' ', 0)
-	for i, row := range rows {
-		var header, texts []string
-		for _, cell := range row {
-			header, texts = append(header, strings.ToUpper(cell.column)), append(texts, cmp.Or(printable(cell.text), "-"))
-		}
-		if i == 0 {
-			_, _ = fmt.Fprintln(w, strings.Join(header, "\t"))
-		}
-		_, _ = fmt.Fprintln(w, strings.Join(texts, "\t"))
-	}
-	_ = w.Flush()
-	c.printf("\n")
 }

@@ -35,7 +35,7 @@ func (c *command) credentialRef(arg, login string) credentialRef {
 
 // get reads the Tenant and verifies that it has the login.
 func (r credentialRef) get(ctx context.Context, kube client.Reader) (*objects.Object, error) {
-	if len(validation.IsDNS1123Subdomain(r.namespace+"."+r.tenant)) > 0 { // It could be a connection string with a password.
+	if len(validation.IsDNS1123Subdomain(r.namespace+"."+r.tenant)) > 0 { // Do not quote it: it could be a URL with a password.
 		return nil, errors.New("an argument is not the name of a Tenant: see --help")
 	}
 	o, err := objects.Find(ctx, kube, r.namespace, "tenant/"+r.tenant)
@@ -65,7 +65,8 @@ func (r credentialRef) explainCommand() string {
 
 // readLogin returns the login in the Secret of a credential.
 func (c *command) readLogin(ctx context.Context, r credentialRef) (*libpq.Login, error) {
-	// Guests can read only their Secret, so try its default name.
+	// The Tenant has the name of the Secret. Users who can read only the Secret get the default name:
+	// TENANT-db, or TENANT-db-LOGIN.
 	name := strings.TrimSuffix(r.tenant+"-db-"+r.login, "-")
 	if o, err := r.get(ctx, c.kube); err == nil {
 		name = cmp.Or(r.secret(o), name)
@@ -76,7 +77,8 @@ func (c *command) readLogin(ctx context.Context, r credentialRef) (*libpq.Login,
 		return nil, err
 	}
 	secret := &corev1.Secret{}
-	switch err := c.kube.Get(ctx, client.ObjectKey{Namespace: r.namespace, Name: name}, secret); {
+	err := c.kube.Get(ctx, client.ObjectKey{Namespace: r.namespace, Name: name}, secret)
+	switch {
 	case kerrors.IsForbidden(err):
 		return nil, fmt.Errorf(`you have no permission to read Secret %[2]q. An administrator of the namespace can grant it:
   kubectl -n %[1]s create role %[2]s --verb=get --resource=secrets --resource-name=%[2]s
@@ -96,15 +98,7 @@ func loginNames(o *objects.Object) (names []string) {
 
 // completeTenants returns a function that completes up to n arguments with names of Tenants.
 func (c *command) completeTenants(n int) cobra.CompletionFunc {
-	return func(cmd *cobra.Command, args []string, _ string) (names []cobra.Completion, _ cobra.ShellCompDirective) {
-		if len(args) < n && c.connect() == nil {
-			found, _ := objects.List(cmd.Context(), c.kube, v1alpha1.TenantGroupVersionKind, client.InNamespace(c.namespace)) // Shells cannot show errors.
-			for _, o := range found {
-				names = append(names, o.GetName())
-			}
-		}
-		return names, cobra.ShellCompDirectiveNoFileComp
-	}
+	return c.complete(n, objects.Kind{GroupVersionKind: v1alpha1.TenantGroupVersionKind})
 }
 
 // addLoginFlag adds the flag --login, which names a login of the Tenant in the first argument.

@@ -24,7 +24,7 @@ type problem struct {
 }
 
 var (
-	// waiting are the reasons of steps that wait for something.
+	// waiting are the reasons of steps in progress. An object without conditions has the reason "".
 	waiting = append(reasons.Of(reasons.Progressing, reasons.Tables...), "")
 	// indirect are the reasons of problems that another object explains better.
 	indirect = append([]string{
@@ -45,10 +45,11 @@ func rootCause(o *objects.Object) problem {
 		own.Reason = string(xpv2.ReasonDeleting)
 	}
 	if own.Type == objects.Synced && o.IsComposite() {
-		return own
+		return own // Crossplane cannot compose it, so its composed resources are not the cause.
 	}
 	causes := composedCauses(o)
-	// The condition of a composite resource is often a copy. Find its source, best match first.
+	// A composite resource often copies the condition of a composed resource. Prefer the exact copy,
+	// then the same reason, then any problem if the object's own reason says little.
 	for _, isSource := range []func(problem) bool{
 		func(p problem) bool { return p.Reason == own.Reason && p.Message == own.Message },
 		func(p problem) bool { return p.Reason == own.Reason },
@@ -79,12 +80,13 @@ func composedCauses(o *objects.Object) []problem {
 	return append(causes, inUse...)
 }
 
-// ownProblem returns the condition of the object itself that explains best why it is not Ready.
+// ownProblem returns the object's first condition that reports a failure, or else the first one
+// that waits.
 func ownProblem(o *objects.Object) problem {
 	conditions := append([]metav1.Condition{o.Condition(objects.Ready), o.Condition(objects.Synced)}, o.Conditions()...)
 	if o.IsComposite() {
-		// While it is not Synced, its other conditions can be old. The summaries have the most important
-		// problem, and leave out conditions that Ready does not depend on.
+		// Synced comes first, because the other conditions are stale while it is False. The function has
+		// put the most important of them into the summaries.
 		conditions = []metav1.Condition{o.Condition(objects.Synced)}
 		for _, t := range summaries {
 			conditions = append(conditions, o.Condition(t))

@@ -58,26 +58,28 @@ func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now tim
 		Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName(),
 		Ready: o.IsReady(), object: o, deleting: o.GetDeletionTimestamp() != nil,
 	}
-	if o.GetKind() == v1alpha1.TenantGroupVersionKind.Kind {
+	isTenant := o.GetKind() == v1alpha1.TenantGroupVersionKind.Kind
+	if isTenant {
 		status := objects.Field[v1alpha1.TenantStatus](o, "status")
 		x.PreviousLogins = status.PreviousLogins()
 	}
-	p, found := rootCause(o), true
+	p := rootCause(o)
 	if x.Ready && !x.deleting {
-		p, found = warning(o)
-	}
-	if !found {
-		x.Impact, x.Applications = impactOf(o, problem{object: o})
-		if o.GetKind() == v1alpha1.TenantGroupVersionKind.Kind {
-			x.URL = reasons.Page("operations/troubleshooting.md#an-application-cannot-log-in")
+		p = warning(o)
+		if p.Reason == "" { // There is no problem.
+			x.Impact, x.Applications = impactOf(o, p)
+			if isTenant {
+				x.URL = reasons.Page("operations/troubleshooting.md#an-application-cannot-log-in")
+			}
+			return x
 		}
-		return x
 	}
 	if x.Since = since(o, p); x.Since != nil {
 		x.age = now.Sub(x.Since.Time)
 	}
 	// An unhealthy provider config is the deeper cause. So is an unhealthy package, if a step is stuck.
-	if p = p.ofConfig(ctx, kube); p.waits() && x.age > gracePeriod {
+	p = p.ofConfig(ctx, kube)
+	if p.waits() && x.age > gracePeriod {
 		p = p.ofPackages(ctx, kube)
 	}
 	x.Reason, x.Source, x.Message = cmp.Or(p.Reason, "NoConditions"), p.object.Title(), p.Message
@@ -91,24 +93,21 @@ func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now tim
 // Reason returns the reason of the object's own problem, or "" if it has none.
 func Reason(o *objects.Object) string {
 	if o.IsReady() {
-		p, _ := warning(o)
-		return p.Reason
+		return warning(o).Reason
 	}
 	return cmp.Or(ownProblem(o).Reason, "Waiting")
 }
 
-// warning returns a condition that needs attention although the object is Ready.
-func warning(o *objects.Object) (problem, bool) {
-	if !o.IsComposite() {
-		return problem{}, false
-	}
+// warning returns a condition that needs attention although the object is Ready. If there is none,
+// the problem has no reason.
+func warning(o *objects.Object) problem {
 	for _, t := range []string{v1alpha1.TypeDatabaseCredentialCurrent, v1alpha1.TypeAccessReady, v1alpha1.TypeLoginsReady,
 		string(secretsv1alpha1.TypeWorkloadsCurrent)} {
-		if p := (problem{o, o.Condition(t)}); p.Type != "" && p.Status != metav1.ConditionTrue && !p.waits() {
-			return p, true
+		if p := (problem{o, o.Condition(t)}); o.IsComposite() && p.Status != metav1.ConditionTrue && !p.waits() {
+			return p
 		}
 	}
-	return problem{}, false
+	return problem{object: o}
 }
 
 // since returns when the object stopped being Ready, or when its deletion started. It returns nil
@@ -133,7 +132,7 @@ func since(o *objects.Object, p problem) *metav1.Time {
 func (x *Explanation) advise(p problem) {
 	table := p.object.Reasons()
 	advice, ok := table.Find(p.specific().Type, p.Reason)
-	if !ok { // The object is of another product, such as a Deployment.
+	if !ok { // The catalogue lacks kinds such as Deployment. Use the entry of the explained object.
 		table = x.object.Reasons()
 		advice, _ = table.Find(ownProblem(x.object).specific().Type, p.Reason)
 	}
@@ -143,16 +142,17 @@ func (x *Explanation) advise(p problem) {
 		}
 	}
 	x.URL = reasons.Page(cmp.Or(advice.Link, "reference/reasons.md#"+table.Anchor()))
+	x.Command = expand(cmp.Or(advice.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
 	inProgress := p.waits() && !x.deleting
 	switch {
 	case inProgress && x.age > gracePeriod: // The step is stuck.
 		x.URL = reasons.Page("operations/troubleshooting.md#everything-waits")
 	case inProgress:
-		advice.Meaning, advice.Action, x.URL = "a step is still in progress", "wait. This usually takes less than a minute", ""
-		advice.Command, p.object = "kubectl -n NAMESPACE wait --for=condition=Ready --timeout=5m KIND/NAME", x.object
+		advice = reasons.Entry{Meaning: "a step is still in progress", Action: "wait. This usually takes less than a minute"}
+		x.Command = expand("kubectl -n NAMESPACE wait --for=condition=Ready --timeout=5m KIND/NAME", x.object, x.object)
+		x.URL = ""
 	}
 	x.Meaning, x.Action = strings.ReplaceAll(advice.Meaning, "`", ""), strings.ReplaceAll(advice.Action, "`", "")
-	x.Command = expand(cmp.Or(advice.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
 }
 
 // placeholder matches the words of a command that stand for a name.

@@ -51,7 +51,8 @@ func secretOf(o *objects.Object) string {
 	return cmp.Or(o.Text("status", "secretRef", "name"), o.Text("spec", "secretRef", "name"), o.Text("spec", "forProvider", "loginCheck", "secretRef", "name"))
 }
 
-// loginImpact reports whether the delivered login works.
+// loginImpact reports whether the login in the Secret works. It relies on LoginVerified, the result
+// of the provider's last login with that Secret. Known failures come first, then doubts.
 func loginImpact(o *objects.Object, p problem) (impact, string) {
 	secret := secretOf(o)
 	if secret == "" {
@@ -64,6 +65,7 @@ func loginImpact(o *objects.Object, p problem) (impact, string) {
 	notSynced := db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse
 	serverInDoubt := slices.Contains([]string{string(postgresqlv1alpha1.ReasonIdentityChanged), string(postgresqlv1alpha1.ReasonRestoredCopy)}, p.Reason)
 	unverified := providerDown || notSynced || serverInDoubt
+	succeeded := login.Status == metav1.ConditionTrue
 	switch {
 	case p.Reason == string(postgresqlv1alpha1.ReasonDataLost) && p.object.GetKind() == postgresqlv1alpha1.PGDatabaseKind:
 		return impactFailing, "Applications probably fail: the provider does not find the database on the server."
@@ -71,13 +73,13 @@ func loginImpact(o *objects.Object, p problem) (impact, string) {
 		return impactFailing, fmt.Sprintf("Applications cannot log in: the server rejects the login in Secret %q.", secret)
 	case login.Reason == string(postgresqlv1alpha1.ReasonEndpointUnreachable):
 		return impactFailing, fmt.Sprintf("Applications probably fail: the provider cannot log in at the address in Secret %q.", secret)
-	case login.Status == metav1.ConditionTrue && slices.Contains(serverProblems, p.Reason):
+	case succeeded && slices.Contains(serverProblems, p.Reason):
 		return impactUnknown, fmt.Sprintf("Applications are probably affected too. The last login with Secret %q succeeded, but was before this problem.", secret)
-	case login.Status == metav1.ConditionTrue && !unverified && login.Message != "": // It says what was not checked.
+	case succeeded && !unverified && login.Message != "": // The provider could not check the address for applications.
 		return impactUnknown, login.Message
-	case login.Status == metav1.ConditionTrue && !unverified:
+	case succeeded && !unverified:
 		return impactNone, "Applications are not affected: " + loginWorks(secret)
-	case login.Status != metav1.ConditionTrue && db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == "":
+	case !succeeded && db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == "":
 		return impactFailing, fmt.Sprintf("Applications that need Secret %q cannot start yet: no login with it has succeeded.", secret)
 	}
 	return impactUnknown, fmt.Sprintf("Applications may be affected: the login in Secret %q cannot be verified now.", secret)

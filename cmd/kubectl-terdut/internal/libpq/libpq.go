@@ -55,7 +55,7 @@ func FromSecret(data map[string][]byte) (*Login, error) {
 	for _, key := range []string{"host", "hostaddr", "port", "dbname", "sslmode"} {
 		l.settings[key] = string(data[key])
 	}
-	// A service would override the settings, and options are meant for another login.
+	// Ignore PGSERVICE, which would override the settings, and PGOPTIONS, meant for another login.
 	l.inherited = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PGSERVICE=") || strings.HasPrefix(v, "PGOPTIONS=") })
 	l.settings["options"] = ""
 
@@ -88,7 +88,8 @@ func FromURL(text string) (*Login, error) {
 		return nil, invalid
 	}
 	query, err := url.ParseQuery(strings.ReplaceAll(u.RawQuery, "+", "%2B")) // For libpq, + is not a space.
-	if splitInPassword := strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@"); err != nil || splitInPassword {
+	// An @ after the host means that an unescaped /, ? or # in the password has ended the host early.
+	if err != nil || strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@") {
 		return nil, invalid
 	}
 	password, _ := u.User.Password()
@@ -107,9 +108,7 @@ func FromURL(text string) (*Login, error) {
 
 // Close removes the file with the CA.
 func (l *Login) Close() {
-	if l.caFile != "" {
-		_ = os.Remove(l.caFile) // Best effort: a certificate is not secret.
-	}
+	_ = os.Remove(l.caFile) // Best effort: there can be none, and a certificate is not secret.
 }
 
 // SetAddress makes clients connect to HOST:PORT, unless that is empty. For an IP address or localhost,
@@ -162,7 +161,8 @@ func (l *Login) Connect(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Password, cfg.ConnectTimeout = cmp.Or(l.password, cfg.Password), cmp.Or(cfg.ConnectTimeout, connectTimeout)
+	cfg.Password = cmp.Or(l.password, cfg.Password)
+	cfg.ConnectTimeout = cmp.Or(cfg.ConnectTimeout, connectTimeout)
 	cfg.DefaultQueryExecMode = pgx.QueryExecModeExec // Prepared statements would stay in a connection pooler.
 	// The driver would send settings that only libpq knows to the server.
 	maps.DeleteFunc(cfg.RuntimeParams, func(key, value string) bool { return key != "options" || value == "" })

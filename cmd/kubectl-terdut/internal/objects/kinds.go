@@ -21,7 +21,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
-// A Kind of the product.
+// A Kind is a kind of provider-terdut, with the table that explains the reasons of its conditions.
 type Kind struct {
 	schema.GroupVersionKind
 
@@ -63,8 +63,8 @@ var Kinds = []Kind{
 	{postgresqlv1alpha1.SchemeGroupVersion.WithKind("ProviderConfig"), reasons.PostgreSQL},
 	{openbaov1alpha1.SchemeGroupVersion.WithKind("ProviderConfig"), reasons.OpenBao},
 	{oncallv1alpha1.SchemeGroupVersion.WithKind("ProviderConfig"), reasons.OnCall},
-	{postgresqlv1alpha1.SchemeGroupVersion.WithKind(clusterProviderConfig), reasons.PostgreSQL},
-	{openbaov1alpha1.SchemeGroupVersion.WithKind(clusterProviderConfig), reasons.OpenBao},
+	{PostgreSQLConfig, reasons.PostgreSQL},
+	{OpenBaoConfig, reasons.OpenBao},
 	{oncallv1alpha1.SchemeGroupVersion.WithKind(clusterProviderConfig), reasons.OnCall},
 }
 

@@ -40,7 +40,7 @@ type Object struct {
 
 // Field returns a field of an object. It is empty if the field is missing or has another type.
 func Field[T any](o *Object, path ...string) T {
-	var out struct{ Value T }
+	var out struct{ Value T } // The converter only decodes into structs.
 	value, _, _ := unstructured.NestedFieldNoCopy(o.Object, path...)
 	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(map[string]any{"Value": value}, &out)
 	return out.Value
@@ -112,7 +112,7 @@ func (o *Object) Config(ctx context.Context, kube client.Reader) (*Object, error
 	if ref.Name == "" {
 		return nil, fmt.Errorf("%s has no provider config", o.Title())
 	}
-	gvk.Group, gvk.Kind = strings.TrimPrefix(gvk.Group, "access."), ref.Kind
+	gvk.Group, gvk.Kind = strings.TrimPrefix(gvk.Group, "access."), ref.Kind // Kinds of access.openbao use the configs of openbao.
 	return Get(ctx, kube, gvk, o.GetNamespace(), ref.Name)
 }
 

@@ -3,6 +3,7 @@ package retained
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strconv"
@@ -19,15 +20,19 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 )
 
-// Postgres returns a client with the user's login for the server of a ClusterProviderConfig. It
-// prints a note and returns nil if there is no login.
-func (f *Finder) Postgres(ctx context.Context) (*postgresql.Instance, error) {
+var (
+	errNoLogin = errors.New("set PGUSER and PGPASSWORD to the login of an administrator")
+	errNoToken = errors.New("set BAO_TOKEN to the token of an administrator")
+)
+
+// Postgres returns a client for the server of a ClusterProviderConfig, with the user's own login.
+// The variables of libpq replace the values of the config.
+func Postgres(ctx context.Context, kube client.Reader, configName string) (*postgresql.Instance, error) {
 	user, password := os.Getenv("PGUSER"), os.Getenv("PGPASSWORD")
 	if user == "" || password == "" {
-		f.markIncomplete("Databases are not checked: set PGUSER and PGPASSWORD to the login of an administrator.")
-		return nil, nil
+		return nil, errNoLogin
 	}
-	config, err := objects.Get(ctx, f.Kube, objects.PostgreSQLConfig, "", f.Config)
+	config, err := objects.Get(ctx, kube, objects.PostgreSQLConfig, "", configName)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +41,7 @@ func (f *Finder) Postgres(ctx context.Context) (*postgresql.Instance, error) {
 	if err != nil {
 		return nil, fmt.Errorf("PGPORT is not a number: %w", err)
 	}
-	ca, err := f.caBundle(ctx, "PGSSLROOTCERT", spec.CABundle, spec.CABundleRef)
+	ca, err := caBundle(ctx, kube, "PGSSLROOTCERT", spec.CABundle, spec.CABundleRef)
 	if err != nil {
 		return nil, err
 	}
@@ -52,19 +57,18 @@ func (f *Finder) Postgres(ctx context.Context) (*postgresql.Instance, error) {
 }
 
 // openbao returns a client with the user's token for the server of a ClusterProviderConfig, and the
-// mount of its KV secrets. It prints a note and returns nil if there is no token.
+// mount of its KV secrets.
 func (f *Finder) openbao(ctx context.Context) (*openbao.Client, string, error) {
 	token := os.Getenv("BAO_TOKEN")
 	if token == "" {
-		f.markIncomplete("KV secrets are not checked: set BAO_TOKEN to the token of an administrator.")
-		return nil, "", nil
+		return nil, "", errNoToken
 	}
 	config, err := objects.Get(ctx, f.Kube, objects.OpenBaoConfig, "", f.Config)
 	if err != nil {
 		return nil, "", err
 	}
 	spec := objects.Field[openbaov1alpha1.ClusterProviderConfig](config).Spec
-	ca, err := f.caBundle(ctx, "BAO_CACERT", spec.CABundle, spec.CABundleRef)
+	ca, err := caBundle(ctx, f.Kube, "BAO_CACERT", spec.CABundle, spec.CABundleRef)
 	if err != nil {
 		return nil, "", err
 	}
@@ -77,7 +81,7 @@ func (f *Finder) openbao(ctx context.Context) (*openbao.Client, string, error) {
 
 // caBundle returns the CA certificates in the file that a variable names, or those of a provider
 // config.
-func (f *Finder) caBundle(ctx context.Context, variable string, inline *string, ref *commonv1alpha1.SecretKeySelector) ([]byte, error) {
+func caBundle(ctx context.Context, kube client.Reader, variable string, inline *string, ref *commonv1alpha1.SecretKeySelector) ([]byte, error) {
 	file := os.Getenv(variable)
 	if file == "system" { // The certificates of the operating system, as in libpq.
 		return nil, nil
@@ -93,7 +97,7 @@ func (f *Finder) caBundle(ctx context.Context, variable string, inline *string, 
 		return []byte(ptr.Deref(inline, "")), nil
 	}
 	s := &corev1.Secret{}
-	if err := f.Kube.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, s); err != nil {
+	if err := kube.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, s); err != nil {
 		return nil, fmt.Errorf("cannot read the CA of the provider config, set %s to a file with it: %w", variable, err)
 	}
 	return s.Data[ref.Key], nil

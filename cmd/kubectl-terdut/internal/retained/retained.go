@@ -1,5 +1,6 @@
 // Package retained finds and deletes the data that deleted objects left behind. The provider marks
-// such data as retained when it keeps it during the deletion of the owning object.
+// such data as retained when it keeps it during the deletion of the owning object. Data whose
+// object disappeared in another way has no mark: it is listed, but never deleted.
 package retained
 
 import (
@@ -67,9 +68,9 @@ type Finder struct {
 
 	// controlPlane is the UID of the namespace kube-system, which identifies this cluster.
 	controlPlane string
-	// existing lists the UIDs of live owners. It is nil in a cluster restored from a backup, where
-	// that list would be incomplete.
-	existing postgresql.Existing
+	// restoredCopy is true in a cluster that was restored from a backup. It lacks the newer objects
+	// of the original, so data without an object can still be in use.
+	restoredCopy bool
 }
 
 var errNotRetained = errors.New("it is not retained any more")
@@ -80,22 +81,27 @@ func (f *Finder) List(ctx context.Context) ([]Item, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot identify the cluster: %w", err)
 	}
-	f.controlPlane, f.existing = string(system.GetUID()), f.existingUIDs
+	f.controlPlane = string(system.GetUID())
 	config, err := objects.Get(ctx, f.Kube, objects.PostgreSQLConfig, "", f.Config)
 	if err != nil && !objects.IsAbsent(err) {
 		return nil, err
 	}
-	if err == nil && config.Condition(objects.Healthy).Reason == string(postgresqlv1alpha1.ReasonRestoredCopy) {
+	f.restoredCopy = err == nil && config.Condition(objects.Healthy).Reason == string(postgresqlv1alpha1.ReasonRestoredCopy)
+	if f.restoredCopy {
 		f.markIncomplete("This cluster is a restored copy. Data that is not marked as retained is not listed, because the original cluster can use it.")
-		f.existing = nil
 	}
 	found := []Item{}
-	for _, list := range []func(context.Context) ([]Item, error){f.databases, f.kvSecrets, f.keys} {
-		l, err := list(ctx)
-		if err != nil {
+	for _, source := range []struct {
+		name string
+		list func(context.Context) ([]Item, error)
+	}{{"Databases", f.databases}, {"KV secrets", f.kvSecrets}, {"Keys", f.keys}} {
+		items, err := source.list(ctx)
+		if errors.Is(err, errNoLogin) || errors.Is(err, errNoToken) {
+			f.markIncomplete(fmt.Sprintf("%s are not checked: %v.", source.name, err))
+		} else if err != nil {
 			return nil, err
 		}
-		found = append(found, l...)
+		found = append(found, items...)
 	}
 	return found, nil
 }
@@ -128,12 +134,16 @@ func (f *Finder) existingUIDs(ctx context.Context) (map[string]bool, error) {
 }
 
 func (f *Finder) databases(ctx context.Context) ([]Item, error) {
-	server, err := f.Postgres(ctx)
-	if err != nil || server == nil {
+	server, err := Postgres(ctx, f.Kube, f.Config)
+	if err != nil {
 		return nil, err
 	}
-	defer server.Close() // Remove can still use it.
-	retained, err := server.Retained(ctx, f.controlPlane, f.existing)
+	defer server.Close() // This only closes the connections. Remove opens new ones.
+	existing := f.existingUIDs
+	if f.restoredCopy {
+		existing = nil // Retained then returns only what is marked.
+	}
+	retained, err := server.Retained(ctx, f.controlPlane, existing)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list retained databases: %w", err)
 	}
@@ -196,7 +206,7 @@ func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgr
 
 func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 	bao, mount, err := f.openbao(ctx)
-	if err != nil || bao == nil {
+	if err != nil {
 		return nil, err
 	}
 	all := map[string]*openbao.Metadata{}
@@ -204,9 +214,9 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 		return nil, fmt.Errorf("cannot list retained KV secrets: %w", err)
 	}
 	var uids map[string]bool
-	if f.existing != nil {
-		// Each object exists before its KV secret, so the objects are listed last.
-		if uids, err = f.existing(ctx); err != nil {
+	if !f.restoredCopy {
+		// List the objects last. Otherwise a KV secret that is created in between would seem to have none.
+		if uids, err = f.existingUIDs(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -218,7 +228,7 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 		}
 		item := Item{Kind: KindKVSecret, Name: mount + "/" + path, Owner: tags[openbao.TagOwner], Since: metav1.NewTime(written)}
 		// The holder is the BaoSecret that manages the KV secret. The owner can be its composite resource.
-		mayBeInUse := f.existing == nil || uids[tags[openbao.TagOwnerUID]] || uids[tags[openbao.TagHolder]]
+		mayBeInUse := f.restoredCopy || uids[tags[openbao.TagOwnerUID]] || uids[tags[openbao.TagHolder]]
 		if tags[openbao.TagRetained] != "" {
 			item.Remove = func(ctx context.Context) (bool, error) {
 				// A new object can have taken it over in the meantime.
@@ -260,8 +270,7 @@ func (f *Finder) walk(ctx context.Context, bao *openbao.Client, mount, folder st
 // keys returns the provider's keys for on-call servers that the next object with the same name can
 // use. It reads only the metadata of the Secrets.
 func (f *Finder) keys(ctx context.Context) ([]Item, error) {
-	l := &metav1.PartialObjectMetadataList{}
-	l.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "SecretList"})
+	l := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "SecretList"}}
 	if err := f.Kube.List(ctx, l, client.InNamespace(f.ProviderNamespace), client.MatchingLabels{"app.kubernetes.io/managed-by": "provider-terdut"}); err != nil {
 		return nil, fmt.Errorf("cannot list retained keys: %w", err)
 	}

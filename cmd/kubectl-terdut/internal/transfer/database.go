@@ -26,20 +26,23 @@ const (
 	// contentSQL selects examples of what makes a database not empty.
 	contentSQL = relationsSQL + ` AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S') UNION SELECT 'large objects' FROM pg_largeobject_metadata ORDER BY 1 LIMIT 3`
 
-	// objectsSQL has the objects that an empty database can have, from its Tenant or its template.
-	// Those of PostgreSQL itself have OIDs below 16384.
+	// objectsSQL has the schemas, extensions, event triggers and functions, which even an empty
+	// database can have. In the target, they are "provided": a restore must not create them again.
+	// Functions of the user's own role do not count, nor those of PostgreSQL (OIDs below 16384).
 	objectsSQL = `(SELECT tableoid, oid, true AS provided FROM pg_namespace
 		UNION ALL SELECT tableoid, oid, true FROM pg_extension
 		UNION ALL SELECT tableoid, oid, true FROM pg_event_trigger
 		UNION ALL SELECT tableoid, oid, NOT pg_has_role(proowner, 'USAGE') FROM pg_proc WHERE oid >= 16384) o, pg_identify_object(o.tableoid, o.oid, 0)`
-	// providedSQL selects their names in the target, and existingSQL their catalog IDs in the source.
+	// providedSQL selects their names in the target. existingSQL selects the catalog IDs of the objects
+	// with these names in the source, by which pg_restore lists them.
 	providedSQL = `SELECT type || ' ' || identity FROM ` + objectsSQL + ` WHERE provided`
 	existingSQL = `SELECT o.tableoid || ' ' || o.oid FROM ` + objectsSQL + ` WHERE type || ' ' || identity = ANY ($1::text[])`
 
 	// readOnlySQL selects the tables of extensions whose rows pg_dump includes, but which the user
 	// cannot write. An example is spatial_ref_sys of PostGIS.
 	readOnlySQL = `SELECT t::regclass::text FROM pg_extension, unnest(extconfig) t WHERE NOT has_table_privilege(t, 'INSERT, UPDATE')`
-	// restrictedSQL selects the copied functions that become dangerous when they lose their privileges.
+	// restrictedSQL selects the SECURITY DEFINER functions that PUBLIC cannot call in the source. It can
+	// call their copies, because privileges are not copied.
 	restrictedSQL = `SELECT identity FROM pg_proc p, pg_identify_object(p.tableoid, p.oid, 0)
 		WHERE prosecdef AND NOT has_function_privilege('public', p.oid, 'EXECUTE') AND type || ' ' || identity <> ALL ($1::text[])`
 )
@@ -52,17 +55,19 @@ type session struct {
 	major int
 }
 
+// open logs in and starts the transaction. It refuses a connection through a proxy.
 func (c *Copy) open(ctx context.Context, login *libpq.Login) (*session, error) {
 	conn, err := login.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s, pid := &session{Conn: conn}, uint32(0)
+	var version int
+	var serverPID uint32
 	// The owner of the database controls search_path, so this query must not use an operator.
-	err = s.QueryRow(ctx, `SELECT pg_catalog.current_setting('server_version_num')::int, pg_catalog.pg_backend_pid()`).Scan(&s.major, &pid)
-	s.major /= 10000
-	// A proxy gives its clients a process ID of its own.
-	if err == nil && pid != conn.PgConn().PID() && !c.AllowProxy {
+	err = conn.QueryRow(ctx, `SELECT pg_catalog.current_setting('server_version_num')::int, pg_catalog.pg_backend_pid()`).Scan(&version, &serverPID)
+	s := &session{Conn: conn, major: version / 10000}
+	behindProxy := serverPID != conn.PgConn().PID() // A proxy gives its clients a process ID of its own.
+	if err == nil && behindProxy && !c.AllowProxy {
 		err = errors.New("it is behind a pooler or proxy, where the empty search_path of pg_dump and pg_restore can reach applications: " +
 			"set --source-address or --target-address to the server itself, or --allow-proxy if it does not pool transactions")
 	}
@@ -86,10 +91,7 @@ func (s *session) begin(ctx context.Context) error {
 
 // list returns the result of a query with one column.
 func (s *session) list(ctx context.Context, sql string, args ...any) ([]string, error) {
-	rows, err := s.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, err
-	}
+	rows, _ := s.Query(ctx, sql, args...) // CollectRows returns the error.
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
@@ -114,9 +116,9 @@ func (s *session) countRows(ctx context.Context) (map[string]int64, error) {
 type snapshot struct {
 	*session
 
-	id string
-	// The results of existingSQL and restrictedSQL.
-	existing, restricted []string
+	id         string
+	existing   []string // Catalog IDs of the objects that the target already has.
+	restricted []string // SECURITY DEFINER functions that PUBLIC cannot call.
 }
 
 func (c *Copy) openSnapshot(ctx context.Context, target *emptyTarget) (*snapshot, error) {
@@ -157,10 +159,11 @@ func (s *session) lockTables(ctx context.Context) error {
 	return err
 }
 
-// An emptyTarget has the version of the target, and the results of providedSQL and readOnlySQL.
+// An emptyTarget describes the target before the copy.
 type emptyTarget struct {
-	major              int
-	provided, readOnly []string
+	major    int
+	provided []string // Names of the objects that it already has.
+	readOnly []string // Tables of extensions that the user cannot write.
 }
 
 // inspectTarget describes the target. It returns an error if the target is not empty.

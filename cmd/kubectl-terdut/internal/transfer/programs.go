@@ -82,6 +82,7 @@ func startDump(ctx context.Context, source *libpq.Login, snapshotID string, with
 	if err != nil {
 		return nil, fmt.Errorf("cannot start pg_dump: %w", err)
 	}
+	// pg_restore --list reads only the head of the archive. Keep these bytes for the restore.
 	head := &bytes.Buffer{}
 	list := exec.CommandContext(ctx, "pg_restore", "--list", "--verbose")
 	list.Stdin = io.TeeReader(stdout, head)
@@ -111,8 +112,8 @@ func (d *dump) fail(ctx context.Context, err error) error {
 	return fmt.Errorf("%w\n%s", err, bytes.TrimSpace(d.stderr.Bytes()))
 }
 
-// restore writes the archive to the target, except the existing objects. Its transaction commits only
-// if the tables have the given row counts.
+// restore runs the pipeline pg_dump | pg_restore | psql, without the objects that the target already
+// has. psql first runs compare.sql, which lets the transaction commit only with the given row counts.
 func (c *Copy) restore(ctx context.Context, d *dump, existing []string, counts map[string]int64) error {
 	dir, err := os.MkdirTemp("", "terdut-copy-")
 	if err != nil {
@@ -171,12 +172,11 @@ func selectEntries(contents string, existing []string) string {
 	skipped := map[string]bool{}
 	for _, match := range entry.FindAllStringSubmatch(contents, -1) {
 		id, catalogID, description, dependency := match[1], match[2], match[3], match[4]
-		switch {
-		case slices.Contains(existing, catalogID):
+		// The schema public often has no entry, so its comment has no dependency.
+		commentOnSkipped := strings.HasPrefix(description, "COMMENT ") && skipped[dependency] || strings.HasPrefix(description, "COMMENT - SCHEMA public ")
+		if slices.Contains(existing, catalogID) {
 			skipped[id] = true
-		case strings.HasPrefix(description, "COMMENT ") && skipped[dependency]:
-		case strings.HasPrefix(description, "COMMENT - SCHEMA public "): // This schema often has no entry.
-		default:
+		} else if !commentOnSkipped {
 			selected.WriteString(id + "\n")
 		}
 	}
