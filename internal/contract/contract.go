@@ -36,8 +36,8 @@ const (
 	// MaxTotalBytes is the maximum size of all values that the rules read.
 	MaxTotalBytes = 2 << 20
 
-	// MaxPatternWork limits the total work of all patterns. The work of a pattern is the size of
-	// its program times the length of the value. Compiling it counts as patternOverhead more bytes.
+	// MaxPatternWork limits the CPU time of all patterns. The work of a pattern is the number of its
+	// compiled instructions times the length of the value, plus a fixed amount for compiling it.
 	MaxPatternWork = 64 << 20
 
 	// MaxFindings is the maximum length of each list in a result. The counts are not limited.
@@ -141,6 +141,7 @@ func Evaluate(rules []Rule, data map[string][]byte, now time.Time) Result {
 		return f.result()
 	}
 
+	// Values and patterns that would cost too much are reported as violations, and are not checked.
 	readable, overBudget := f.readableValues(compiled, data)
 	matchPatterns := !overBudget && f.patternsWithinBudget(compiled, readable)
 	for _, r := range compiled {
@@ -205,6 +206,13 @@ func (f *findings) warning(key string, rule string, reason Reason) {
 func (f *findings) specViolation(key string, rule string, reason Reason) {
 	f.specInvalid = true
 	f.violation(key, rule, reason)
+}
+
+// requireInSpec adds a violation of the contract itself, unless its field is valid.
+func (f *findings) requireInSpec(key, field string, valid bool) {
+	if !valid {
+		f.specViolation(key, field, ReasonInvalidSpec)
+	}
 }
 
 func (f *findings) result() Result {

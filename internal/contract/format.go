@@ -53,16 +53,14 @@ var (
 // exactly one block.
 func parsePEM(value []byte) ([]*pem.Block, bool) {
 	var blocks []*pem.Block
-	lineStart := true
 	for rest := value; ; {
 		trimmed := bytes.TrimLeft(rest, pemSpace)
-		if skipped := rest[:len(rest)-len(trimmed)]; len(skipped) > 0 {
-			lineStart = skipped[len(skipped)-1] == '\n' || skipped[len(skipped)-1] == '\r'
-		}
 		if len(trimmed) == 0 {
 			return blocks, len(blocks) > 0
 		}
-		if !lineStart || !bytes.HasPrefix(trimmed, pemBegin) {
+		space := rest[:len(rest)-len(trimmed)]
+		indented := bytes.HasSuffix(space, []byte(" ")) || bytes.HasSuffix(space, []byte("\t"))
+		if indented || !bytes.HasPrefix(trimmed, pemBegin) {
 			return nil, false
 		}
 		block, next := pem.Decode(trimmed)
@@ -74,6 +72,6 @@ func parsePEM(value []byte) ([]*pem.Block, bool) {
 			return nil, false
 		}
 		blocks = append(blocks, block)
-		rest, lineStart = next, true
+		rest = next
 	}
 }

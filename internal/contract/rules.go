@@ -11,11 +11,13 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
+// This file validates the rules of a contract and compiles their patterns, before any data is read.
+
 const (
 	// maxVariableLength is the maximum length of the name of an environment variable.
 	maxVariableLength = 253
 
-	// patternOverhead is the work of compiling a pattern, in bytes. See MaxPatternWork.
+	// Compiling a pattern counts as much as matching it against patternOverhead bytes.
 	patternOverhead = 256
 )
 
@@ -49,7 +51,7 @@ type compiledRule struct {
 	Rule
 
 	pattern *regexp.Regexp
-	// size is the estimated size of the pattern's program.
+	// size is the estimated number of instructions of the compiled pattern.
 	size int64
 }
 
@@ -72,8 +74,8 @@ func RuleTypes(rules []Rule) []string {
 	return slices.Sorted(maps.Keys(used))
 }
 
-// compile returns the rules with their compiled patterns. They are incomplete if the findings report
-// an invalid spec.
+// compile returns the rules with their compiled patterns. Do not use them if the findings report an
+// invalid spec.
 func compile(rules []Rule) ([]compiledRule, *findings) {
 	f := &findings{}
 	if len(rules) == 0 || len(rules) > MaxRules {
@@ -81,31 +83,26 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		return nil, f
 	}
 
-	compiled := make([]compiledRule, 0, len(rules))
-	names, variables := map[string]int{}, map[string]int{}
+	nameCount, variableCount := map[string]int{}, map[string]int{}
 	for _, r := range rules {
-		names[r.Name]++
-		variables[r.Variable()]++
+		nameCount[r.Name]++
+		variableCount[r.Variable()]++
 	}
 
+	compiled := make([]compiledRule, 0, len(rules))
 	work := int64(0)
 	for i, r := range rules {
-		c := compiledRule{Rule: r}
-		key := r.Name
+		key := r.Name // Violations name the rule by this key.
 		if !ValidKey(key) {
 			key = "requiredKeys[" + strconv.Itoa(i) + "]"
-			f.specViolation(key, RuleName, ReasonInvalidSpec)
-		} else if names[key] > 1 {
-			f.specViolation(key, RuleName, ReasonInvalidSpec)
 		}
-		// Two rules can share a variable only through an EnvName, so the duplicate is reported
-		// there.
-		if r.EnvName != "" && (!PortableVariable(r.EnvName) || variables[r.EnvName] > 1) {
-			f.specViolation(key, RuleEnvName, ReasonInvalidSpec)
+		f.requireInSpec(key, RuleName, ValidKey(r.Name) && nameCount[r.Name] == 1)
+		if r.EnvName != "" {
+			f.requireInSpec(key, RuleEnvName, PortableVariable(r.EnvName) && variableCount[r.EnvName] == 1)
 		}
-		checkLengths(f, key, r)
-		checkFormatRule(f, key, r)
+		f.validateConstraints(key, r)
 
+		c := compiledRule{Rule: r}
 		if r.Pattern != "" {
 			size, ok := programSize(r.Pattern)
 			if !ok {
@@ -138,24 +135,16 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 	return compiled, f
 }
 
-func checkLengths(f *findings, key string, r Rule) {
-	if r.MinLength != nil && *r.MinLength < 0 {
-		f.specViolation(key, RuleMinLength, ReasonInvalidSpec)
+// validateConstraints validates the lengths, the format and the TLS options of a rule.
+func (f *findings) validateConstraints(key string, r Rule) {
+	f.requireInSpec(key, RuleMinLength, r.MinLength == nil || *r.MinLength >= 0)
+	f.requireInSpec(key, RuleMaxLength, r.MaxLength == nil || *r.MaxLength >= 0)
+	if r.MinLength != nil && r.MaxLength != nil {
+		f.requireInSpec(key, RuleMinLength, *r.MinLength <= *r.MaxLength)
 	}
-	if r.MaxLength != nil && *r.MaxLength < 0 {
-		f.specViolation(key, RuleMaxLength, ReasonInvalidSpec)
-	}
-	if r.MinLength != nil && r.MaxLength != nil && *r.MinLength > *r.MaxLength {
-		f.specViolation(key, RuleMinLength, ReasonInvalidSpec)
-	}
-}
-
-func checkFormatRule(f *findings, key string, r Rule) {
-	if !slices.Contains([]string{"", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS}, r.Format) {
-		f.specViolation(key, RuleFormat, ReasonInvalidSpec)
-	}
-	if r.TLS != nil && (r.Format != FormatTLS || !validTLS(r.TLS, r.Name)) {
-		f.specViolation(key, RuleTLS, ReasonInvalidSpec)
+	f.requireInSpec(key, RuleFormat, slices.Contains([]string{"", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS}, r.Format))
+	if r.TLS != nil {
+		f.requireInSpec(key, RuleTLS, r.Format == FormatTLS && validTLS(r.TLS, r.Name))
 	}
 }
 
@@ -199,7 +188,6 @@ func instructions(re *syntax.Regexp) int64 {
 	case syntax.OpRepeat:
 		times := max(re.Max, re.Min+1) // Max is -1 if there is no maximum.
 		n = n*int64(times) + 1
-	default: // Other operators add nothing.
 	}
 	return n
 }

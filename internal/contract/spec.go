@@ -74,16 +74,26 @@ const DefaultRotatedAtAnnotation = "terdut.ryuvia.com/rotated-at"
 
 // NewSpec converts a contract. The versions are the supported API versions of External Secrets.
 func NewSpec(p v1alpha1.ContractParameters, versions []string) Spec {
-	source, rotation := cmp.Or(p.ExternalSecretRef, &v1alpha1.ExternalSecretReference{}), cmp.Or(p.Rotation, &v1alpha1.RotationPolicy{})
 	s := Spec{
 		Secret: p.SecretRef.Name, Rules: p.RequiredKeys, Workloads: p.WorkloadRefs,
-		ExternalSecret: source.Name, ExternalSecretAPIVersion: source.APIVersion, SupportedExternalSecretVersions: versions,
-		RestartOnChange: rotation.RestartOnChange, RotatedAtAnnotation: cmp.Or(rotation.RotatedAtAnnotation, DefaultRotatedAtAnnotation),
-		InjectionMode: cmp.Or(p.Injection, &v1alpha1.Injection{}).Mode, Policy: *cmp.Or(p.Policy, &v1alpha1.Policy{}),
+		SupportedExternalSecretVersions: versions, RotatedAtAnnotation: DefaultRotatedAtAnnotation,
 	}
-	if rotation.MaxAge != nil {
-		d, _ := time.ParseDuration(*rotation.MaxAge) // After an error it is zero, which Check refuses.
-		s.MaxAge = &d
+	if ref := p.ExternalSecretRef; ref != nil {
+		s.ExternalSecret, s.ExternalSecretAPIVersion = ref.Name, ref.APIVersion
+	}
+	if p.Injection != nil {
+		s.InjectionMode = p.Injection.Mode
+	}
+	if p.Policy != nil {
+		s.Policy = *p.Policy
+	}
+	if r := p.Rotation; r != nil {
+		s.RestartOnChange = r.RestartOnChange
+		s.RotatedAtAnnotation = cmp.Or(r.RotatedAtAnnotation, DefaultRotatedAtAnnotation)
+		if r.MaxAge != nil {
+			d, _ := time.ParseDuration(*r.MaxAge) // After an error it is zero, which Check refuses.
+			s.MaxAge = &d
+		}
 	}
 	return s
 }
@@ -107,43 +117,28 @@ func Sorted(p v1alpha1.ContractParameters) v1alpha1.ContractParameters {
 	return s
 }
 
-// Check validates the specification.
+// Check validates the spec itself, without a Secret. Each violation names an invalid field.
 func (s Spec) Check() Result {
 	_, f := compile(s.Rules)
-	if !validName(s.Secret) {
-		f.specViolation("", RuleSecretRef, ReasonInvalidSpec)
+	require := func(field string, valid bool) { f.requireInSpec("", field, valid) }
+
+	require(RuleSecretRef, validName(s.Secret))
+	if s.ExternalSecret != "" {
+		require(RuleExternalSecretRef, validName(s.ExternalSecret))
+		require(RuleExternalSecretRef, slices.Contains(s.SupportedExternalSecretVersions, s.ExternalSecretAPIVersion))
 	}
-	if s.ExternalSecret != "" && (!validName(s.ExternalSecret) || !slices.Contains(s.SupportedExternalSecretVersions, s.ExternalSecretAPIVersion)) {
-		f.specViolation("", RuleExternalSecretRef, ReasonInvalidSpec)
+	require(RuleWorkloadRefs, validWorkloads(s.Workloads))
+	if s.InjectionMode != "" && s.InjectionMode != "Disabled" {
+		require(RuleInjection, s.InjectionMode == InjectionEnvVars && s.injectable())
 	}
-	if !validWorkloads(s.Workloads) {
-		f.specViolation("", RuleWorkloadRefs, ReasonInvalidSpec)
-	}
-	switch s.InjectionMode {
-	case "", "Disabled": // Always valid.
-	case InjectionEnvVars:
-		if !s.injectable() {
-			f.specViolation("", RuleInjection, ReasonInvalidSpec)
-		}
-	default:
-		f.specViolation("", RuleInjection, ReasonInvalidSpec)
-	}
-	if s.RestartOnChange && len(s.Workloads) == 0 {
-		f.specViolation("", RuleRestartOnChange, ReasonInvalidSpec)
-	}
-	if s.MaxAge != nil && *s.MaxAge <= 0 {
-		f.specViolation("", RuleMaxAge, ReasonInvalidSpec)
-	}
-	if s.RotatedAtAnnotation != "" && !validAnnotation(s.RotatedAtAnnotation) {
-		f.specViolation("", RuleRotatedAtAnnotation, ReasonInvalidSpec)
-	}
-	// A required check must be configured.
-	lacksExternalSecret := s.Policy.RequireExternalSecretReady && s.ExternalSecret == ""
-	lacksWorkloads := s.Policy.RequireWorkloadReference && len(s.Workloads) == 0
-	lacksMaxAge := s.Policy.RequireRotationPolicy && s.MaxAge == nil
-	if lacksExternalSecret || lacksWorkloads || lacksMaxAge {
-		f.specViolation("", RulePolicy, ReasonInvalidSpec)
-	}
+	require(RuleRestartOnChange, !s.RestartOnChange || len(s.Workloads) > 0)
+	require(RuleMaxAge, s.MaxAge == nil || *s.MaxAge > 0)
+	require(RuleRotatedAtAnnotation, s.RotatedAtAnnotation == "" || len(content.IsLabelKey(s.RotatedAtAnnotation)) == 0)
+
+	// A check that the policy requires must be configured.
+	require(RulePolicy, !s.Policy.RequireExternalSecretReady || s.ExternalSecret != "")
+	require(RulePolicy, !s.Policy.RequireWorkloadReference || len(s.Workloads) > 0)
+	require(RulePolicy, !s.Policy.RequireRotationPolicy || s.MaxAge != nil)
 	return f.result()
 }
 
@@ -178,7 +173,7 @@ func validWorkload(w Workload) bool {
 		return false
 	}
 	for i, name := range w.Containers {
-		if repeated := slices.Contains(w.Containers[:i], name); name == "" || repeated {
+		if name == "" || slices.Contains(w.Containers[:i], name) {
 			return false
 		}
 	}
@@ -186,5 +181,3 @@ func validWorkload(w Workload) bool {
 }
 
 func validName(name string) bool { return len(content.IsDNS1123Subdomain(name)) == 0 }
-
-func validAnnotation(key string) bool { return len(content.IsLabelKey(key)) == 0 }

@@ -2,7 +2,6 @@ package contract
 
 import (
 	"bytes"
-	"cmp"
 	"crypto"
 	"crypto/x509"
 	"encoding/pem"
@@ -15,6 +14,9 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
+
+// This file checks values with the format TLS: the certificate chain of a server with its private
+// key, or a bundle of CA certificates. "Key" alone means a key of the Secret.
 
 const (
 	defaultPrivateKey = "tls.key"
@@ -56,24 +58,37 @@ func (f *findings) checkTLS(r Rule, value []byte, readable, data map[string][]by
 		return
 	}
 
-	options := *cmp.Or(r.TLS, &v1alpha1.TLSRule{})
+	var options v1alpha1.TLSRule
+	if r.TLS != nil {
+		options = *r.TLS
+	}
 	if options.Use == TLSCA {
 		f.checkCABundle(r.Name, certs, options, now)
 		return
 	}
 
-	keyReason := ReasonTLSPrivateKeyMissing
-	if key, ok := readable[privateKeyName(r)]; ok {
-		keyReason = matchKey(certs, key)
-	} else if _, ok := data[privateKeyName(r)]; ok {
-		keyReason = ReasonNone // It is too large, which readableValues reports.
+	// A private key that exists but is not readable is too large. That was already reported.
+	keyReason := ReasonNone
+	if _, exists := data[privateKeyName(r)]; !exists {
+		keyReason = ReasonTLSPrivateKeyMissing
+	} else if privateKey, ok := readable[privateKeyName(r)]; ok {
+		keyReason = matchKey(certs, privateKey)
 	}
 	if keyReason != ReasonNone {
 		f.violation(r.Name, RuleTLS, keyReason)
 	}
-	f.checkChain(r.Name, certs, options, now, keyReason != ReasonTLSLeafNotFirst)
+	for _, c := range certs {
+		if reason := f.validity(c, now); reason != ReasonNone {
+			f.violation(r.Name, RuleTLS, reason)
+		}
+	}
+	f.addExpiry(r.Name, slices.MinFunc(certs, byExpiry).NotAfter, options, now)
+	if keyReason != ReasonTLSLeafNotFirst {
+		f.checkChain(r.Name, certs, options.HostNames)
+	}
 }
 
+// validTLS reports whether the TLS options of the rule for a key are valid.
 func validTLS(t *v1alpha1.TLSRule, name string) bool {
 	if t.WarningDays < 0 || t.WarningDays > maxWarningDays {
 		return false
@@ -96,13 +111,12 @@ func invalidHost(host string) bool {
 // privateKeyName returns the Secret key that has the private key, or "" if the rule needs none.
 func privateKeyName(r Rule) string {
 	switch {
-	case r.Format != FormatTLS || r.TLS != nil && r.TLS.Use == TLSCA:
+	case r.Format != FormatTLS || (r.TLS != nil && r.TLS.Use == TLSCA):
 		return ""
 	case r.TLS == nil || r.TLS.PrivateKey == "":
 		return defaultPrivateKey
-	default:
-		return r.TLS.PrivateKey
 	}
+	return r.TLS.PrivateKey
 }
 
 func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
@@ -126,22 +140,11 @@ func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
 	return certs, ReasonNone
 }
 
-// checkChain checks the certificates of a server. Order and host names are checked only if the leaf
-// is first.
-func (f *findings) checkChain(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time, leafFirst bool) {
+// checkChain checks the order of a server's certificates, and the host names of the first one.
+func (f *findings) checkChain(key string, certs []*x509.Certificate, hostNames []string) {
 	leaf := certs[0]
-	for _, c := range certs {
-		if reason := f.validity(c, now); reason != ReasonNone {
-			f.violation(key, RuleTLS, reason)
-		}
-	}
-	f.addExpiry(key, slices.MinFunc(certs, byExpiry).NotAfter, options, now)
-
 	if leaf.IsCA && slices.ContainsFunc(certs, func(c *x509.Certificate) bool { return !c.IsCA }) {
 		f.violation(key, RuleTLS, ReasonTLSLeafNotFirst)
-		return
-	}
-	if !leafFirst {
 		return
 	}
 	for i := 1; i < len(certs); i++ {
@@ -149,14 +152,14 @@ func (f *findings) checkChain(key string, certs []*x509.Certificate, options v1a
 			f.violation(key, RuleTLS, ReasonTLSChainOutOfOrder)
 		}
 	}
-	for _, host := range options.HostNames {
+	for _, host := range hostNames {
 		if leaf.VerifyHostname(host) != nil {
 			f.violation(key, RuleTLS, ReasonTLSHostNameMismatch)
 		}
 	}
 }
 
-// checkCABundle checks a bundle of CA certificates.
+// checkCABundle checks CA certificates. One that is not valid now is only a warning if another one is.
 func (f *findings) checkCABundle(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time) {
 	var invalid []Reason
 	for _, c := range certs {
@@ -209,9 +212,8 @@ func (f *findings) validity(c *x509.Certificate, now time.Time) Reason {
 		return ReasonTLSNotYetValid
 	case now.After(c.NotAfter):
 		return ReasonTLSExpired
-	default:
-		return ReasonNone
 	}
+	return ReasonNone
 }
 
 // matchKey returns ReasonNone if the private key belongs to the first certificate.
@@ -220,23 +222,24 @@ func matchKey(certs []*x509.Certificate, value []byte) Reason {
 	if !ok {
 		return ReasonTLSPrivateKeyInvalid
 	}
-	for i, c := range certs {
-		if certified, ok := c.PublicKey.(interface{ Equal(x crypto.PublicKey) bool }); ok && certified.Equal(public) {
-			if i > 0 {
-				return ReasonTLSLeafNotFirst
-			}
-			return ReasonNone
-		}
+	position := slices.IndexFunc(certs, func(c *x509.Certificate) bool {
+		certified, ok := c.PublicKey.(interface{ Equal(x crypto.PublicKey) bool })
+		return ok && certified.Equal(public)
+	})
+	switch {
+	case position < 0:
+		return ReasonTLSPrivateKeyMismatch
+	case position > 0:
+		return ReasonTLSLeafNotFirst
 	}
-	return ReasonTLSPrivateKeyMismatch
+	return ReasonNone
 }
 
-// publicKey returns the public key of a private key in PEM format. OpenSSL writes parameters before
-// EC keys.
+// publicKey returns the public key of a private key in PEM format.
 func publicKey(value []byte) (crypto.PublicKey, bool) {
 	blocks, ok := parsePEM(value)
 	if ok && len(blocks) == 2 && blocks[0].Type == "EC PARAMETERS" {
-		blocks = blocks[1:]
+		blocks = blocks[1:] // OpenSSL writes parameters before EC keys.
 	}
 	if !ok || len(blocks) != 1 {
 		return nil, false

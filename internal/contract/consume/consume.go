@@ -24,7 +24,7 @@ type Target struct {
 	// Secret is the name of the Secret.
 	Secret string
 
-	// Rules of the contract. They must be valid.
+	// Rules of the contract. Like all fields, they must come from a valid spec.
 	Rules []contract.Rule
 
 	// Containers that must consume the Secret, by name. The default is all. Init containers count
@@ -74,11 +74,11 @@ func Check(template *corev1.PodTemplateSpec, target Target) v1alpha1.WorkloadSta
 		findings = append(findings, c.findings...)
 	}
 	slices.Sort(names)
-	return result(names, findings)
+	return newStatus(names, findings)
 }
 
-func result(containers []string, findings []Finding) v1alpha1.WorkloadStatus {
-	findings = append([]Finding{}, findings...)
+func newStatus(containers []string, findings []Finding) v1alpha1.WorkloadStatus {
+	findings = append([]Finding{}, findings...) // Never nil.
 	slices.SortFunc(findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Reason, b.Reason))
 	})
@@ -106,6 +106,7 @@ type container struct {
 	findings []Finding
 }
 
+// add adds a finding. The format is its path below the container.
 func (c *container) add(reason contract.Reason, format string, args ...any) {
 	c.findings = append(c.findings, Finding{Path: c.path + fmt.Sprintf(format, args...), Reason: reason})
 }
@@ -113,9 +114,9 @@ func (c *container) add(reason contract.Reason, format string, args ...any) {
 // selectContainers returns the containers that must consume the Secret, and findings about missing
 // ones.
 func selectContainers(pod *corev1.PodSpec, target Target) ([]*container, []Finding) {
-	candidates := list("containers", pod.Containers, pod.Volumes)
+	candidates := newContainers("containers", pod.Containers, pod.Volumes)
 	if target.IncludeInitContainers {
-		candidates = append(candidates, list("initContainers", pod.InitContainers, pod.Volumes)...)
+		candidates = append(candidates, newContainers("initContainers", pod.InitContainers, pod.Volumes)...)
 	}
 	if len(target.Containers) == 0 {
 		if len(candidates) == 0 {
@@ -127,12 +128,9 @@ func selectContainers(pod *corev1.PodSpec, target Target) ([]*container, []Findi
 	var chosen []*container
 	var findings []Finding
 	for i, name := range target.Containers {
-		if slices.Contains(target.Containers[:i], name) {
-			continue
-		}
 		at := slices.IndexFunc(candidates, func(c *container) bool { return c.Name == name })
 		if at < 0 {
-			findings = append(findings, Finding{Path: element("containers", i, name), Reason: contract.ReasonContainerNotFound})
+			findings = append(findings, Finding{Path: elementPath("containers", i, name), Reason: contract.ReasonContainerNotFound})
 			continue
 		}
 		chosen = append(chosen, candidates[at])
@@ -140,17 +138,17 @@ func selectContainers(pod *corev1.PodSpec, target Target) ([]*container, []Findi
 	return chosen, findings
 }
 
-func list(field string, containers []corev1.Container, volumes []corev1.Volume) []*container {
+func newContainers(field string, containers []corev1.Container, volumes []corev1.Volume) []*container {
 	var all []*container
 	for i, c := range containers {
-		all = append(all, &container{Container: c, path: element(field, i, c.Name), volumes: volumes})
+		all = append(all, &container{Container: c, path: elementPath(field, i, c.Name), volumes: volumes})
 	}
 	return all
 }
 
-// element returns the path of a list element: with its name if it is valid, otherwise with its
+// elementPath returns the path of a list element: with its name if it is valid, otherwise with its
 // index.
-func element(field string, i int, name string) string {
+func elementPath(field string, i int, name string) string {
 	if !contract.ValidKey(name) {
 		return fmt.Sprintf("%s[%d]", field, i)
 	}

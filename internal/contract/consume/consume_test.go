@@ -220,7 +220,7 @@ func TestCheckContainers(t *testing.T) {
 			template: pod(bad, good, good), target: Target{Containers: []string{"api"}}, want: []Finding{miss("containers[api]")}, checked: 1,
 		},
 		"all selected containers are checked": {
-			template: pod(good, bad, bad), target: Target{Containers: []string{"metrics", "api", "api"}}, want: []Finding{miss("containers[metrics]")}, checked: 2,
+			template: pod(good, bad, bad), target: Target{Containers: []string{"metrics", "api"}}, want: []Finding{miss("containers[metrics]")}, checked: 2,
 		},
 		"selected container does not exist": {
 			template: pod(good, good, good), target: Target{Containers: []string{"api", "web"}},

@@ -10,7 +10,10 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
-// A variableSource is the source of a variable in env.
+// This file checks that one container gets the keys of a contract as environment variables. It checks
+// env first, because env takes precedence. Keys without a variable there must come from envFrom.
+
+// A variableSource is where a variable in env gets its value from.
 type variableSource int
 
 const (
@@ -26,11 +29,11 @@ func (c *container) check(target Target) {
 	var envFrom []contract.Rule // Rules for keys that only an envFrom can set.
 	for _, r := range target.Rules {
 		variable := r.Variable()
-		source := c.source(target.Secret, r, variable)
+		source := c.sourceOf(target.Secret, r, variable)
 		if source == sourceNone && mode == contract.ConsumptionEnvFrom && variable != r.Name {
 			// An envFrom always uses the name of the key.
 			variable = r.Name
-			source = c.source(target.Secret, r, variable)
+			source = c.sourceOf(target.Secret, r, variable)
 		}
 		switch {
 		case source == sourceOther:
@@ -40,6 +43,7 @@ func (c *container) check(target Target) {
 		case source == sourceSecret:
 			continue // The variable is correct.
 		case mode == contract.ConsumptionEnvVars || variable != r.Name:
+			// The mode does not allow envFrom, or envFrom cannot give the variable its name.
 			if r.IsRequired() {
 				c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", variable)
 			}
@@ -47,19 +51,14 @@ func (c *container) check(target Target) {
 			envFrom = append(envFrom, r)
 		}
 	}
-
-	switch mode {
-	case contract.ConsumptionEnvFrom, contract.ConsumptionAny:
+	if mode != contract.ConsumptionEnvVars {
 		c.checkEnvFrom(target, envFrom)
-	case contract.ConsumptionEnvVars: // The loop has checked all variables.
-	default:
-		c.add(contract.ReasonUnsupportedConsumptionMode, "")
 	}
 }
 
-// source returns the source of a variable. If env has several variables with the name, all of them
+// sourceOf returns the source of a variable. If env has several variables with the name, all of them
 // must be correct.
-func (c *container) source(secret string, r contract.Rule, variable string) variableSource {
+func (c *container) sourceOf(secret string, r contract.Rule, variable string) variableSource {
 	source := sourceNone
 	for _, e := range c.Env {
 		if e.Name != variable {
@@ -68,9 +67,10 @@ func (c *container) source(secret string, r contract.Rule, variable string) vari
 		if !refersToKey(e, secret, r.Name) {
 			return sourceOther
 		}
-		source = max(source, sourceSecret)
 		if r.IsRequired() && isTrue(e.ValueFrom.SecretKeyRef.Optional) {
 			source = sourceOptional
+		} else if source == sourceNone {
+			source = sourceSecret
 		}
 	}
 	return source
@@ -121,7 +121,8 @@ func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 
 // reportMissingEnvFrom adds the most specific findings for a container without a usable envFrom.
 func (c *container) reportMissingEnvFrom(target Target, rules []contract.Rule, lastPrefixed int) {
-	switch mount := c.mountIndex(target.Secret); {
+	mount := slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return len(volumeRefs(c.volumeOf(m), target.Secret)) > 0 })
+	switch {
 	case lastPrefixed >= 0:
 		c.add(contract.ReasonUnsupportedConsumptionMode, ".envFrom[%d].prefix", lastPrefixed)
 	case mount >= 0:
@@ -137,11 +138,12 @@ func (c *container) reportMissingEnvFrom(target Target, rules []contract.Rule, l
 	}
 }
 
-// mountIndex returns the index of the volume mount with the Secret, or -1.
-func (c *container) mountIndex(secret string) int {
-	return slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
-		return slices.ContainsFunc(c.volumes, func(v corev1.Volume) bool { return v.Name == m.Name && len(sources(v, secret)) > 0 })
-	})
+// volumeOf returns the volume of a mount, or an empty volume if it does not exist.
+func (c *container) volumeOf(m corev1.VolumeMount) corev1.Volume {
+	if i := slices.IndexFunc(c.volumes, func(v corev1.Volume) bool { return v.Name == m.Name }); i >= 0 {
+		return c.volumes[i]
+	}
+	return corev1.Volume{}
 }
 
 func isTrue(b *bool) bool { return b != nil && *b }

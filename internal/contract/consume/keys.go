@@ -25,7 +25,8 @@ func refersToKey(e corev1.EnvVar, secret, key string) bool {
 func HasFile(pod *corev1.PodSpec, c corev1.Container, secret, key string) bool {
 	for _, v := range pod.Volumes {
 		for _, m := range c.VolumeMounts {
-			if m.Name == v.Name && slices.ContainsFunc(sources(v, secret), func(s source) bool { return s.hasKey(key, path.Clean(m.SubPath)) }) {
+			hasKey := func(ref volumeRef) bool { return ref.hasKey(key, m.SubPath) }
+			if m.Name == v.Name && slices.ContainsFunc(volumeRefs(v, secret), hasKey) {
 				return true
 			}
 		}
@@ -33,13 +34,16 @@ func HasFile(pod *corev1.PodSpec, c corev1.Container, secret, key string) bool {
 	return false
 }
 
-// hasKey reports whether the file of a key is at or below a path of the volume.
-func (s source) hasKey(key, subPath string) bool {
-	items := s.items
-	if len(items) == 0 {
-		items = []corev1.KeyToPath{{Key: key, Path: key}}
+// hasKey reports whether a volume with the Secret has the file of a key within a subPath.
+func (r volumeRef) hasKey(key, subPath string) bool {
+	if len(r.items) == 0 { // Without items, each key is a file with the name of the key.
+		return isWithin(key, subPath)
 	}
-	return slices.ContainsFunc(items, func(i corev1.KeyToPath) bool {
-		return i.Key == key && (subPath == "." || strings.HasPrefix(path.Clean(i.Path)+"/", subPath+"/"))
-	})
+	return slices.ContainsFunc(r.items, func(i corev1.KeyToPath) bool { return i.Key == key && isWithin(i.Path, subPath) })
+}
+
+// isWithin reports whether a file is at or below a subPath. An empty subPath is the whole volume.
+func isWithin(file, subPath string) bool {
+	subPath = path.Clean(subPath)
+	return subPath == "." || strings.HasPrefix(path.Clean(file)+"/", subPath+"/")
 }

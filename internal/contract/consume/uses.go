@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -23,7 +22,7 @@ const (
 	FormImagePullSecret = "ImagePullSecret"
 )
 
-// A Use is one reference of a pod to a Secret.
+// A Use is one reference of a pod to a Secret. Its Reasons are likely mistakes in that reference.
 type Use = v1alpha1.WorkloadUse
 
 // Uses returns all references of a pod to the Secret, sorted by path. It uses Secret, Rules and
@@ -36,20 +35,21 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 		}
 	}
 	for i, v := range pod.Volumes {
-		for _, s := range sources(v, target.Secret) {
-			u.add(element("volumes", i, v.Name)+s.path, s.form, u.volumeProblems(s)...)
+		for _, s := range volumeRefs(v, target.Secret) {
+			u.add(elementPath("volumes", i, v.Name)+s.path, s.form, u.volumeProblems(s)...)
 		}
 	}
 
-	containers := list("containers", pod.Containers, pod.Volumes)
-	containers = append(containers, list("initContainers", pod.InitContainers, pod.Volumes)...)
+	containers := newContainers("containers", pod.Containers, pod.Volumes)
+	containers = append(containers, newContainers("initContainers", pod.InitContainers, pod.Volumes)...)
 	for i, c := range pod.EphemeralContainers {
 		containers = append(containers, &container{
-			Container: corev1.Container(c.EphemeralContainerCommon), path: element("ephemeralContainers", i, c.Name), volumes: pod.Volumes,
+			Container: corev1.Container(c.EphemeralContainerCommon), path: elementPath("ephemeralContainers", i, c.Name), volumes: pod.Volumes,
 		})
 	}
 	for _, c := range containers {
-		u.addContainer(c)
+		u.addVariables(c)
+		u.addSubPaths(c)
 	}
 	slices.SortStableFunc(u.list, func(a, b Use) int { return cmp.Compare(a.Path, b.Path) })
 	return u.list
@@ -76,7 +76,8 @@ func (u *uses) add(path string, form string, reasons ...contract.Reason) {
 	u.list = append(u.list, Use{Path: path, Form: form, NeedsRestart: needsRestart, Reasons: slices.Compact(reasons)})
 }
 
-func (u *uses) addContainer(c *container) {
+// addVariables adds the references in env and envFrom of a container.
+func (u *uses) addVariables(c *container) {
 	for i, e := range c.Env {
 		if e.ValueFrom == nil || e.ValueFrom.SecretKeyRef == nil || e.ValueFrom.SecretKeyRef.Name != u.target.Secret {
 			continue
@@ -89,7 +90,7 @@ func (u *uses) addContainer(c *container) {
 		if u.absent(ref.Key) {
 			reasons = append(reasons, contract.ReasonKeyNotFound)
 		}
-		u.add(c.path+element(".env", i, e.Name), FormEnv, reasons...)
+		u.add(c.path+elementPath(".env", i, e.Name), FormEnv, reasons...)
 	}
 
 	for i, source := range c.EnvFrom {
@@ -105,17 +106,17 @@ func (u *uses) addContainer(c *container) {
 		}
 		u.add(fmt.Sprintf("%s.envFrom[%d]", c.path, i), FormEnvFrom, reasons...)
 	}
+}
 
+// addSubPaths adds the mounts of single files or directories. Uses adds the volumes themselves.
+func (u *uses) addSubPaths(c *container) {
 	for i, m := range c.VolumeMounts {
-		if m.SubPath == "" && m.SubPathExpr == "" {
-			continue
-		}
-		at := slices.IndexFunc(c.volumes, func(v corev1.Volume) bool { return v.Name == m.Name })
-		if at < 0 || len(sources(c.volumes[at], u.target.Secret)) == 0 {
+		volume, hasSubPath := c.volumeOf(m), m.SubPath != "" || m.SubPathExpr != ""
+		if !hasSubPath || len(volumeRefs(volume, u.target.Secret)) == 0 {
 			continue
 		}
 		var reasons []contract.Reason
-		if m.SubPath != "" && !u.hasPath(c.volumes[at], m.SubPath) {
+		if m.SubPath != "" && !u.hasPath(volume, m.SubPath) {
 			reasons = append(reasons, contract.ReasonKeyNotFound)
 		}
 		u.add(fmt.Sprintf("%s.volumeMounts[%d]", c.path, i), FormSubPath, reasons...)
@@ -123,7 +124,7 @@ func (u *uses) addContainer(c *container) {
 }
 
 // volumeProblems returns the reasons why a volume may not deliver the keys of the Secret.
-func (u *uses) volumeProblems(s source) []contract.Reason {
+func (u *uses) volumeProblems(s volumeRef) []contract.Reason {
 	var reasons []contract.Reason
 	if isTrue(s.optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired) {
 		reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
@@ -149,13 +150,12 @@ func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	if subPath == "." {
 		return true
 	}
-	for _, s := range sources(v, u.target.Secret) {
+	for _, s := range volumeRefs(v, u.target.Secret) {
 		if len(s.items) == 0 && !u.absent(subPath) {
 			return true
 		}
 		for _, i := range s.items {
-			file := path.Clean(i.Path)
-			if (file == subPath || strings.HasPrefix(file, subPath+"/")) && !u.absent(i.Key) {
+			if isWithin(i.Path, subPath) && !u.absent(i.Key) {
 				return true
 			}
 		}
@@ -173,23 +173,23 @@ func (u *uses) absent(key string) bool {
 	return u.target.DataKeys != nil && !slices.Contains(u.target.DataKeys, key)
 }
 
-// A source is a reference of a volume to the Secret.
-type source struct {
+// A volumeRef is a reference of a volume to the Secret. A projected volume can have several.
+type volumeRef struct {
 	path     string
 	form     string
 	items    []corev1.KeyToPath
 	optional *bool
 }
 
-func sources(v corev1.Volume, secret string) []source {
-	var s []source
+func volumeRefs(v corev1.Volume, secret string) []volumeRef {
+	var s []volumeRef
 	if v.Secret != nil && v.Secret.SecretName == secret {
-		s = append(s, source{".secret", FormVolume, v.Secret.Items, v.Secret.Optional})
+		s = append(s, volumeRef{".secret", FormVolume, v.Secret.Items, v.Secret.Optional})
 	}
 	if v.Projected != nil {
 		for i, p := range v.Projected.Sources {
 			if p.Secret != nil && p.Secret.Name == secret {
-				s = append(s, source{fmt.Sprintf(".projected.sources[%d]", i), FormProjected, p.Secret.Items, p.Secret.Optional})
+				s = append(s, volumeRef{fmt.Sprintf(".projected.sources[%d]", i), FormProjected, p.Secret.Items, p.Secret.Optional})
 			}
 		}
 	}

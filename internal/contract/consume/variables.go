@@ -24,8 +24,8 @@ func (v Variable) String() string {
 	return v.Container + "/" + v.Name + "=" + ref.Name + "/" + ref.Key
 }
 
-// Variables returns a variable for each rule and each container of the target. Init containers and
-// containers without a name in the target get none.
+// Variables returns the variables that an injection needs: one for each rule in each container that
+// the target names. Init containers get none.
 func Variables(pod *corev1.PodSpec, target Target) []Variable {
 	var variables []Variable
 	for i, c := range pod.Containers {
