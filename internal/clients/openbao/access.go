@@ -89,7 +89,7 @@ func (s Settings) List(field string) []string {
 // ReadObject returns the settings of an object. IsNotFound reports whether it does not exist, and
 // IsMountNotFound whether its auth method is not mounted.
 func (c *Client) ReadObject(ctx context.Context, o Object) (Settings, error) {
-	r, err := c.objectRequest(ctx, o, "read", http.MethodGet, "read")
+	r, err := c.objectRequest(ctx, o, request{operation: "read", method: http.MethodGet, capability: "read"})
 	if err != nil {
 		return nil, err
 	}
@@ -114,15 +114,15 @@ func (c *Client) ReadObject(ctx context.Context, o Object) (Settings, error) {
 
 // WriteObject creates an object, or changes the given settings. There is no check-and-set.
 func (c *Client) WriteObject(ctx context.Context, o Object, s Settings) error {
-	r, err := c.objectRequest(ctx, o, "write", http.MethodPost, "create and update")
+	r, err := c.objectRequest(ctx, o, request{operation: "write", method: http.MethodPost, capability: "create and update"})
 	if err != nil {
 		return err
 	}
 	if err := validatePolicyText(s.Text("policy")); err != nil && o.Kind == KindPolicy {
 		return r.rejected(err)
 	}
-	// The server stores some notations, for example 2001:db8:0::/48, in a form that matches no
-	// address.
+	// Send CIDR blocks in their canonical form. The server stores others, such as 2001:db8:0::/48,
+	// in a form that matches no address.
 	if cidrs := s.List("secret_id_bound_cidrs"); len(cidrs) > 0 {
 		for i, cidr := range cidrs {
 			if p, err := netip.ParsePrefix(cidr); err == nil {
@@ -139,16 +139,18 @@ func (c *Client) WriteObject(ctx context.Context, o Object, s Settings) error {
 // DeleteObject deletes an object. It succeeds if the object does not exist, but not if its auth
 // method is not mounted.
 func (c *Client) DeleteObject(ctx context.Context, o Object) error {
-	r, err := c.objectRequest(ctx, o, "delete", http.MethodDelete, "delete")
+	r, err := c.objectRequest(ctx, o, request{operation: "delete", method: http.MethodDelete, capability: "delete"})
 	if err != nil {
 		return err
 	}
 	return c.do(ctx, r, nil)
 }
 
-// objectRequest returns a request after it has checked the name and the auth method.
-func (c *Client) objectRequest(ctx context.Context, o Object, verb, method, capability string) (request, error) {
-	r := request{operation: verb + " " + string(o.Kind), method: method, path: o.Path(), object: o.ID(), capability: capability}
+// objectRequest completes a request for an object. It fails if the name is invalid, or if the auth
+// method of a role is not mounted.
+func (c *Client) objectRequest(ctx context.Context, o Object, r request) (request, error) {
+	r.operation += " " + string(o.Kind)
+	r.path, r.object = o.Path(), o.ID()
 	if o.Kind == KindPolicy {
 		return r, r.rejected(validatePolicyName(o.Name))
 	}

@@ -9,6 +9,8 @@ import (
 	"unicode"
 )
 
+// This file converts error responses to a Reason, by their HTTP status and the text of their message.
+
 // maxDetail is the maximum length of the server's message in an error, in bytes.
 const maxDetail = 256
 
@@ -33,9 +35,8 @@ const (
 	textCIDR       = "failed to validate cidr"
 
 	// HTTP statuses of nodes that are not active. DR is a disaster recovery secondary.
-	statusDR       = 472
-	statusReplica  = 473
-	statusRedirect = http.StatusTemporaryRedirect
+	statusDR      = 472
+	statusReplica = 473
 )
 
 // errorBody is the body of a response with an error status.
@@ -57,7 +58,7 @@ func (r request) classify(resp *response) *Error {
 	fromOpenBao := json.Unmarshal(resp.body, &body) == nil && (body.Errors != nil || body.Data != nil)
 	var e *Error
 	switch {
-	case resp.status == statusRedirect || resp.status == statusDR || resp.status == statusReplica:
+	case resp.status == http.StatusTemporaryRedirect || resp.status == statusDR || resp.status == statusReplica:
 		e = r.error(ReasonStandby, "the node is not the active one")
 	case fromOpenBao:
 		e = r.classifyBody(resp.status, body)

@@ -7,6 +7,7 @@ package openbao
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -63,9 +64,8 @@ type Client struct {
 
 	session session
 
-	mu sync.Mutex
-	// mounts has the result of the last check of each mount.
-	mounts map[engine]bool
+	// verifiedMounts has a key for each engine whose last check succeeded.
+	verifiedMounts sync.Map
 }
 
 // New returns a client. It does not send a request: the first call logs in.
@@ -109,7 +109,7 @@ func New(c Config) (*Client, error) {
 		ac.SetNamespace(c.Namespace)
 	}
 
-	cl := &Client{
+	return &Client{
 		api:      ac,
 		http:     cfg.HttpClient,
 		auth:     c.Auth,
@@ -117,12 +117,7 @@ func New(c Config) (*Client, error) {
 		onCall:   c.OnCall,
 		caBundle: string(c.CABundle),
 		session:  session{lock: make(chan struct{}, 1)},
-		mounts:   map[engine]bool{},
-	}
-	if cl.onCall == nil {
-		cl.onCall = func(Call) {}
-	}
-	return cl, nil
+	}, nil
 }
 
 // isBaseURL reports whether u is an HTTP(S) URL to which API paths can be appended.
@@ -134,3 +129,62 @@ func isBaseURL(u *url.URL) bool {
 
 // CABundle returns the PEM certificates from the Config.
 func (c *Client) CABundle() string { return c.caBundle }
+
+// Auth is the credential of a client. Exactly one field is set.
+type Auth struct {
+	// Token is a token that is renewed if possible, but never replaced.
+	Token string
+	// AppRole logs in with a role ID and a secret ID.
+	AppRole *AppRole
+	// Kubernetes logs in with the token of a ServiceAccount.
+	Kubernetes *Kubernetes
+}
+
+// AppRole is a credential for the AppRole auth method.
+type AppRole struct {
+	// Mount path of the auth method, without auth/. Default: approle.
+	Mount    string
+	RoleID   string
+	SecretID string
+}
+
+// Kubernetes is a credential for the Kubernetes auth method.
+type Kubernetes struct {
+	// Mount path of the auth method, without auth/. Default: kubernetes.
+	Mount string
+	Role  string
+	// JWT returns a token of the ServiceAccount. It is called for each login, because these tokens
+	// expire.
+	JWT func(context.Context) (string, error)
+}
+
+// Format keeps the credential out of logs.
+func (Auth) Format(s fmt.State, _ rune) { _, _ = s.Write([]byte("(credentials)")) }
+
+func (a Auth) validate() error {
+	methods := 0
+	for _, set := range []bool{a.Token != "", a.AppRole != nil, a.Kubernetes != nil} {
+		if set {
+			methods++
+		}
+	}
+	switch {
+	case methods != 1:
+		return errors.New("authentication must be exactly one of a token, AppRole and Kubernetes")
+	case a.AppRole != nil && (a.AppRole.RoleID == "" || a.AppRole.SecretID == ""):
+		return errors.New("AppRole authentication needs a role id and a secret id")
+	case a.Kubernetes != nil && (a.Kubernetes.Role == "" || a.Kubernetes.JWT == nil):
+		return errors.New("Kubernetes authentication needs a role and a token")
+	case a.Token != "":
+		return nil
+	}
+	return validateMount(a.mount())
+}
+
+// mount returns the mount path of the auth method. A token has none.
+func (a Auth) mount() string {
+	if a.AppRole != nil {
+		return cmp.Or(a.AppRole.Mount, methodAppRole)
+	}
+	return cmp.Or(a.Kubernetes.Mount, methodKubernetes)
+}

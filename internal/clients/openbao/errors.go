@@ -86,8 +86,7 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // ReasonOf returns the reason of an Error, or "" for other errors.
 func ReasonOf(err error) Reason {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Reason
 	}
 	return ""
@@ -147,17 +146,13 @@ func (r request) unreachable(err error) *Error {
 			return e
 		}
 	}
-	var op *net.OpError
-	var dns *net.DNSError
-	var cert *tls.CertificateVerificationError
-	switch {
-	case errors.As(err, new(*http.MaxBytesError)):
+	if errors.As(err, new(*http.MaxBytesError)) {
 		e.detail += ": the response is too large"
-	case errors.As(err, &dns):
+	} else if dns, ok := errors.AsType[*net.DNSError](err); ok {
 		e.cause = dns
-	case errors.As(err, &cert):
+	} else if cert, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		e.cause = cert
-	case errors.As(err, &op):
+	} else if op, ok := errors.AsType[*net.OpError](err); ok {
 		e.cause = op
 	}
 	return e

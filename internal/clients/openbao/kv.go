@@ -26,15 +26,11 @@ func (d Data) Format(s fmt.State, _ rune) { _, _ = fmt.Fprintf(s, "(data of vers
 
 // Text returns a value that is a string, or false.
 func (d *Data) Text(key string) (string, bool) {
-	raw, ok := d.Values[key]
-	if !ok || len(raw) == 0 || raw[0] != '"' {
+	var s *string // It stays nil for null.
+	if json.Unmarshal(d.Values[key], &s) != nil || s == nil {
 		return "", false
 	}
-	var s string
-	if json.Unmarshal(raw, &s) != nil {
-		return "", false
-	}
-	return s, true
+	return *s, true
 }
 
 // Text converts a string to a value.
@@ -49,17 +45,11 @@ func Text(s string) json.RawMessage {
 // ReadData returns a version of a KV secret. Version 0 is the current version. IsNotFound reports
 // whether the version does not exist, and IsDeleted whether it was deleted or destroyed.
 func (c *Client) ReadData(ctx context.Context, mount, path string, version int) (*Data, error) {
-	r, err := kvRequest(opReadData, http.MethodGet, "data", mount, path, "read")
-	if err != nil {
-		return nil, err
-	}
-	if err := c.requireMount(ctx, kv2(mount), mount+"/config"); err != nil {
-		return nil, err
-	}
+	r := request{operation: opReadData, method: http.MethodGet, capability: "read"}.forKV(mount, "data", path)
 	if version > 0 {
 		r.params = url.Values{"version": {strconv.Itoa(version)}}
 	}
-	var a struct {
+	var resp struct {
 		Data struct {
 			Data     map[string]json.RawMessage `json:"data"`
 			Metadata struct {
@@ -68,49 +58,40 @@ func (c *Client) ReadData(ctx context.Context, mount, path string, version int) 
 			} `json:"metadata"`
 		} `json:"data"`
 	}
-	if err := c.do(ctx, r, &a); err != nil {
-		return nil, c.verifyNotFound(ctx, kv2(mount), mount+"/config", err)
+	if err := c.doKV(ctx, r, &resp); err != nil {
+		return nil, err
 	}
-	m := a.Data.Metadata
+	m := resp.Data.Metadata
 	if m.Version == 0 {
 		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
-	return &Data{Values: a.Data.Data, Version: m.Version, CustomMetadata: m.CustomMetadata}, nil
+	return &Data{Values: resp.Data.Data, Version: m.Version, CustomMetadata: m.CustomMetadata}, nil
 }
 
-// WriteData writes and returns a new version with these values only. If the current version is not
-// cas, the error has ReasonCASMismatch. A deleted or destroyed version is also a current version.
-// For a KV secret without versions, cas is 0.
+// WriteData writes and returns a new version with these values only. It is a check-and-set: if the
+// current version is not cas, the error has ReasonCASMismatch. A deleted or destroyed version is also
+// a current version. For a KV secret without versions, cas is 0.
 func (c *Client) WriteData(ctx context.Context, mount, path string, data map[string]json.RawMessage, cas int) (int, error) {
-	capability := "update"
+	r := request{operation: opWriteData, method: http.MethodPost, capability: "update", confidential: true}.forKV(mount, "data", path)
 	if cas == 0 {
-		// A KV secret with metadata but without versions needs update.
-		capability = "create and update"
-	}
-	r, err := kvRequest(opWriteData, http.MethodPost, "data", mount, path, capability)
-	if err != nil {
-		return 0, err
-	}
-	r.confidential = true
-	if err := c.requireMount(ctx, kv2(mount), mount+"/config"); err != nil {
-		return 0, err
+		r.capability = "create and update" // A KV secret with metadata but without versions needs update.
 	}
 	if data == nil {
 		data = map[string]json.RawMessage{}
 	}
 	r.body = map[string]any{"options": map[string]int{"cas": cas}, "data": data}
-	var a struct {
+	var resp struct {
 		Data struct {
 			Version int `json:"version"`
 		} `json:"data"`
 	}
-	if err := c.do(ctx, r, &a); err != nil {
+	if err := c.doKV(ctx, r, &resp); err != nil {
 		return 0, err
 	}
-	if a.Data.Version == 0 {
+	if resp.Data.Version == 0 {
 		return 0, r.error(ReasonUnreachable, "the response has no version")
 	}
-	return a.Data.Version, nil
+	return resp.Data.Version, nil
 }
 
 // encode returns v as JSON. Unlike json.Marshal, it does not escape the characters of HTML in raw
@@ -125,8 +106,28 @@ func encode(v any) ([]byte, error) {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), nil
 }
 
-// kvRequest returns a request for the data or the metadata of a KV secret.
-func kvRequest(operation, method, api, mount, path, capability string) (request, error) {
-	r := request{operation: operation, method: method, path: mount + "/" + api + "/" + path, mount: mount, kvPath: path, capability: capability}
-	return r, r.rejected(validatePath(mount, path))
+// forKV sets the path of a request to an endpoint of a KV secret: "data" or "metadata".
+func (r request) forKV(mount, endpoint, path string) request {
+	r.path, r.mount, r.kvPath = mount+"/"+endpoint+"/"+path, mount, path
+	return r
+}
+
+// doKV sends a request about a KV secret. It validates the path, and verifies that the mount is a
+// key-value engine version 2.
+func (c *Client) doKV(ctx context.Context, r request, out any) error {
+	if err := validatePath(r.mount, r.kvPath); err != nil {
+		return r.rejected(err)
+	}
+	engine, probePath := kv2(r.mount), r.mount+"/config"
+	// Reads of metadata are frequent and harmless, so they check the mount only if they find nothing.
+	if r.operation != opReadMetadata && r.operation != opList {
+		if err := c.requireMount(ctx, engine, probePath); err != nil {
+			return err
+		}
+	}
+	err := c.do(ctx, r, out)
+	if r.method == http.MethodGet {
+		return c.verifyNotFound(ctx, engine, probePath, err)
+	}
+	return err
 }

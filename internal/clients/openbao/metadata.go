@@ -92,43 +92,33 @@ func ValidateCustomMetadata(m map[string]string) error {
 // ReadMetadata returns the metadata of a KV secret. IsNotFound reports whether the KV secret does not
 // exist.
 func (c *Client) ReadMetadata(ctx context.Context, mount, path string) (*Metadata, error) {
-	r, err := kvRequest(opReadMetadata, http.MethodGet, "metadata", mount, path, "read")
-	if err != nil {
-		return nil, err
-	}
-	var a struct {
+	r := request{operation: opReadMetadata, method: http.MethodGet, capability: "read"}.forKV(mount, "metadata", path)
+	var resp struct {
 		Data struct {
 			// This shadows the field of Metadata, to distinguish a missing field from 0.
 			CurrentVersion *int `json:"current_version"`
 			Metadata
 		} `json:"data"`
 	}
-	if err := c.do(ctx, r, &a); err != nil {
-		return nil, c.verifyNotFound(ctx, kv2(mount), mount+"/config", err)
+	if err := c.doKV(ctx, r, &resp); err != nil {
+		return nil, err
 	}
-	if a.Data.CurrentVersion == nil {
-		// This is the data of an engine of version 1, or the mount path includes a part of the path
-		// of the API.
+	if resp.Data.CurrentVersion == nil {
+		// The response is not metadata. The engine has version 1, or the mount path is wrong.
 		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
-	c.setMountVerified(kv2(mount), true)
-	a.Data.Metadata.CurrentVersion = *a.Data.CurrentVersion
-	return &a.Data.Metadata, nil
+	c.verifiedMounts.Store(kv2(mount), true)
+	resp.Data.Metadata.CurrentVersion = *resp.Data.CurrentVersion
+	return &resp.Data.Metadata, nil
 }
 
 // WriteMetadata changes the metadata of a KV secret, and creates the KV secret if it does not
 // exist. If the metadata was changed since it was read, the error has ReasonCASMismatch. Versions
 // before OpenBao 2.4 do not check this, and overwrite the change.
 func (c *Client) WriteMetadata(ctx context.Context, mount, path string, w MetadataWrite) error {
-	r, err := kvRequest(opWriteMetadata, http.MethodPost, "metadata", mount, path, "create and update")
-	if err != nil {
-		return err
-	}
+	r := request{operation: opWriteMetadata, method: http.MethodPost, capability: "create and update"}.forKV(mount, "metadata", path)
 	if err := ValidateCustomMetadata(w.CustomMetadata); err != nil {
 		return r.rejected(err)
-	}
-	if err := c.requireMount(ctx, kv2(mount), mount+"/config"); err != nil {
-		return err
 	}
 	body := map[string]any{"metadata_cas": w.MetadataVersion}
 	if w.CustomMetadata != nil {
@@ -138,41 +128,32 @@ func (c *Client) WriteMetadata(ctx context.Context, mount, path string, w Metada
 		body["max_versions"] = *w.MaxVersions
 	}
 	r.body = body
-	return c.do(ctx, r, nil)
+	return c.doKV(ctx, r, nil)
 }
 
 // DeleteMetadata deletes a KV secret with all its versions. It succeeds if the KV secret does not
 // exist.
 func (c *Client) DeleteMetadata(ctx context.Context, mount, path string) error {
-	r, err := kvRequest(opDeleteMetadata, http.MethodDelete, "metadata", mount, path, "delete")
-	if err != nil {
-		return err
-	}
-	if err := c.requireMount(ctx, kv2(mount), mount+"/config"); err != nil {
-		return err
-	}
-	return c.do(ctx, r, nil)
+	r := request{operation: opDeleteMetadata, method: http.MethodDelete, capability: "delete"}.forKV(mount, "metadata", path)
+	return c.doKV(ctx, r, nil)
 }
 
 // List returns the names below a folder of the engine, sorted. Names of folders end with a slash. A
 // folder that does not exist is empty.
 func (c *Client) List(ctx context.Context, mount, folder string) ([]string, error) {
-	r, err := kvRequest(opList, http.MethodGet, "metadata", mount, folder, "list")
-	if err != nil {
-		return nil, err
-	}
+	r := request{operation: opList, method: http.MethodGet, capability: "list"}.forKV(mount, "metadata", folder)
 	r.params = url.Values{"list": {"true"}}
-	var a struct {
+	var resp struct {
 		Data struct {
 			Keys []string `json:"keys"`
 		} `json:"data"`
 	}
-	err = c.verifyNotFound(ctx, kv2(mount), mount+"/config", c.do(ctx, r, &a))
+	err := c.doKV(ctx, r, &resp)
 	if IsNotFound(err) {
 		return nil, nil
 	}
-	slices.Sort(a.Data.Keys)
-	return a.Data.Keys, err
+	slices.Sort(resp.Data.Keys)
+	return resp.Data.Keys, err
 }
 
 // Keys of the custom metadata with which the provider marks its KV secrets.

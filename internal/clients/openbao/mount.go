@@ -9,8 +9,8 @@ import (
 )
 
 // This file verifies that a mount path has the expected secrets engine or auth method. Otherwise a
-// wrong path would look like a missing KV secret or role. A probePath is any API path below the
-// mount on which the token has capabilities.
+// wrong path would look like a missing KV secret or role. A probePath is an API path below the
+// mount: checkMount requests it to find out whether anything is mounted.
 
 // authPrefix is the prefix of the paths of auth methods.
 const authPrefix = "auth/"
@@ -50,52 +50,43 @@ func (c *Client) verifyNotFound(ctx context.Context, e engine, probePath string,
 // requireMount checks the mount before the first request. An engine of another type or version
 // would accept some writes with another meaning.
 func (c *Client) requireMount(ctx context.Context, e engine, probePath string) error {
-	c.mu.Lock()
-	known := c.mounts[e]
-	c.mu.Unlock()
-	if known {
+	if _, verified := c.verifiedMounts.Load(e); verified {
 		return nil
 	}
 	return c.checkMount(ctx, e, probePath)
 }
 
-func (c *Client) setMountVerified(e engine, ok bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.mounts[e] = ok
-}
-
 // checkMount reads the type of the mount. Every token with capabilities below the mount can do that.
 func (c *Client) checkMount(ctx context.Context, e engine, probePath string) error {
 	r := request{operation: opMount, method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
-	var a struct {
+	var resp struct {
 		Data struct {
 			Type    string            `json:"type"`
 			Path    string            `json:"path"`
 			Options map[string]string `json:"options"`
 		} `json:"data"`
 	}
-	err := c.do(ctx, r, &a)
+	err := c.do(ctx, r, &resp)
 	if IsPermissionDenied(err) {
 		// The server also denies this if the mount does not exist. A request below the mount tells
 		// the difference.
-		if probeErr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: probePath}, nil); IsMountNotFound(probeErr) {
+		probeErr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: probePath}, nil)
+		if IsMountNotFound(probeErr) {
 			err = probeErr
 		}
 	}
 	if err != nil {
-		c.setMountVerified(e, false)
-		var failed *Error
-		if errors.As(err, &failed) && failed.APIPath == r.path {
+		c.verifiedMounts.Delete(e)
+		if failed, ok := errors.AsType[*Error](err); ok && failed.APIPath == r.path {
 			failed.APIPath = e.path + "/" // The error must name the path that a policy has to grant.
 		}
 		return err
 	}
-	versionMatches := e.version == "" || a.Data.Options["version"] == e.version
-	ok := a.Data.Type == e.kind && versionMatches && e.hasPath(a.Data.Path)
-	c.setMountVerified(e, ok)
-	if !ok {
+	versionMatches := e.version == "" || resp.Data.Options["version"] == e.version
+	if resp.Data.Type != e.kind || !versionMatches || !e.hasPath(resp.Data.Path) {
+		c.verifiedMounts.Delete(e)
 		return r.error(ReasonMountNotFound, e.notMountedMessage())
 	}
+	c.verifiedMounts.Store(e, true)
 	return nil
 }

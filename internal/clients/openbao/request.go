@@ -12,6 +12,9 @@ import (
 	"github.com/openbao/openbao/api/v2"
 )
 
+// This file sends requests in three layers: do adds the token, sendAs converts the response to a
+// result or an Error, and send makes the HTTP call.
+
 // Operations are the values of Call.Operation. An error message starts with "cannot <operation>".
 const (
 	opLogin          = "log in"
@@ -127,7 +130,9 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 			resp.tls = tls.VersionName(raw.TLS.Version)
 		}
 	}
-	c.onCall(Call{Operation: r.operation, Status: resp.status})
+	if c.onCall != nil {
+		c.onCall(Call{Operation: r.operation, Status: resp.status})
+	}
 
 	// A ResponseError only reports an error status. In that case raw has the response too.
 	if _, responded := errors.AsType[*api.ResponseError](err); err != nil && !responded {

@@ -1,71 +1,15 @@
 package openbao
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
 )
 
-// Auth is the credential of a client. Exactly one field is set.
-type Auth struct {
-	// Token is a token that is renewed if possible, but never replaced.
-	Token string
-	// AppRole logs in with a role ID and a secret ID.
-	AppRole *AppRole
-	// Kubernetes logs in with the token of a ServiceAccount.
-	Kubernetes *Kubernetes
-}
-
-// AppRole is a credential for the AppRole auth method.
-type AppRole struct {
-	// Mount path of the auth method, without auth/. Default: approle.
-	Mount    string
-	RoleID   string
-	SecretID string
-}
-
-// Kubernetes is a credential for the Kubernetes auth method.
-type Kubernetes struct {
-	// Mount path of the auth method, without auth/. Default: kubernetes.
-	Mount string
-	Role  string
-	// JWT returns a token of the ServiceAccount. It is called for each login, because these tokens
-	// expire.
-	JWT func(context.Context) (string, error)
-}
-
-// Format keeps the credential out of logs.
-func (Auth) Format(s fmt.State, _ rune) { _, _ = s.Write([]byte("(credentials)")) }
-
-func (a Auth) validate() error {
-	methods := 0
-	for _, set := range []bool{a.Token != "", a.AppRole != nil, a.Kubernetes != nil} {
-		if set {
-			methods++
-		}
-	}
-	switch {
-	case methods != 1:
-		return errors.New("authentication must be exactly one of a token, AppRole and Kubernetes")
-	case a.AppRole != nil && (a.AppRole.RoleID == "" || a.AppRole.SecretID == ""):
-		return errors.New("AppRole authentication needs a role id and a secret id")
-	case a.Kubernetes != nil && (a.Kubernetes.Role == "" || a.Kubernetes.JWT == nil):
-		return errors.New("Kubernetes authentication needs a role and a token") // Kubernetes is a name.
-	case a.Token != "":
-		return nil
-	}
-	return validateMount(a.mount())
-}
-
-func (a Auth) mount() string {
-	if a.AppRole != nil {
-		return cmp.Or(a.AppRole.Mount, methodAppRole)
-	}
-	return cmp.Or(a.Kubernetes.Mount, methodKubernetes)
-}
+// This file manages the token that all requests of a client share. Client.token logs in or renews the
+// token before a request. Client.replaceToken logs in again after the server has denied a request.
+// A static token, which is Auth.Token, is renewed too, but no login can replace it.
 
 const (
 	// retryDelay is the time between two attempts to log in or to renew a token.
@@ -133,13 +77,13 @@ func (c *Client) token(ctx context.Context) (string, error) {
 
 // refresh renews the token. If that fails, a client with an auth method logs in again.
 func (c *Client) refresh(ctx context.Context) error {
-	s := &c.session
 	if c.auth.Token != "" {
 		return c.renewStaticToken(ctx)
 	}
+	s := &c.session
 	if s.token != "" && time.Now().Before(s.expires) {
 		a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, s.token)
-		// Near the maximum TTL of the token, the server renews it for a shorter time.
+		// Near its maximum TTL, the server renews a token only for a short time. A login is better then.
 		if err == nil && a.ttl() >= s.ttl/2 {
 			s.extend(a.ttl())
 			return nil
@@ -148,20 +92,20 @@ func (c *Client) refresh(ctx context.Context) error {
 	return c.login(ctx)
 }
 
-// renewStaticToken renews the token from Auth, which no login can replace.
+// renewStaticToken renews Auth.Token. A token that is not renewable is used without an expiry time.
 func (c *Client) renewStaticToken(ctx context.Context) error {
 	s := &c.session
 	a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, c.auth.Token)
-	// A token that cannot be renewed is used until the server denies it. A token that was
-	// renewed before can be denied for a time, for example while its namespace is locked.
+	// A refusal means "not renewable" only if no earlier renewal is still valid. Otherwise it can be
+	// temporary, for example while the OpenBao namespace is locked.
 	renewedBefore := time.Now().Before(s.expires)
 	refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
-	notRenewable := refused && !renewedBefore // Its TTL is 0 below.
+	notRenewable := refused && !renewedBefore
 	if err != nil && !notRenewable {
 		return err
 	}
 	s.token = c.auth.Token
-	s.extend(a.ttl())
+	s.extend(a.ttl()) // The TTL is 0 after a refusal.
 	return nil
 }
 

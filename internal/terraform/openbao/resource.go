@@ -16,8 +16,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 )
 
-// An objectResource implements resource.Resource for a kind of object. The attributes id, backend
-// and name identify the object. All others are its settings, under their names in OpenBao's API.
+// An objectResource is the Terraform resource of a policy or role. The attributes id, backend and name
+// identify the object. All others are its settings, under their names in OpenBao's API.
 type objectResource struct {
 	definition
 
@@ -45,9 +45,11 @@ func (r *objectResource) Update(ctx context.Context, req resource.UpdateRequest,
 	r.write(ctx, req.Plan, &resp.State, &resp.Diagnostics)
 }
 
+// write sends the plan to OpenBao, and copies it to the state.
 func (r *objectResource) write(ctx context.Context, plan tfsdk.Plan, state *tfsdk.State, d *diag.Diagnostics) {
 	var planned types.Object
-	if d.Append(plan.Get(ctx, &planned)...); d.HasError() {
+	d.Append(plan.Get(ctx, &planned)...)
+	if d.HasError() {
 		return
 	}
 	attributes, settings := planned.Attributes(), settingsOf(planned)
@@ -71,11 +73,13 @@ func (r *objectResource) write(ctx context.Context, plan tfsdk.Plan, state *tfsd
 // Read implements resource.Resource.
 func (r *objectResource) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
 	var state types.Object
-	if resp.Diagnostics.Append(req.State.Get(ctx, &state)...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	o := openbao.ObjectWithID(r.kind, settingsOf(state).Text("id"))
-	switch settings, err := r.api.ReadObject(ctx, o); {
+	settings, err := r.api.ReadObject(ctx, o)
+	switch {
 	case openbao.IsNotFound(err):
 		resp.State.RemoveResource(ctx)
 	case err != nil:
@@ -91,7 +95,8 @@ func (r *objectResource) Read(ctx context.Context, req resource.ReadRequest, res
 // Delete implements resource.Resource.
 func (r *objectResource) Delete(ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse) {
 	var id string
-	if resp.Diagnostics.Append(req.State.GetAttribute(ctx, path.Root("id"), &id)...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(req.State.GetAttribute(ctx, path.Root("id"), &id)...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	if err := r.api.DeleteObject(ctx, openbao.ObjectWithID(r.kind, id)); err != nil {

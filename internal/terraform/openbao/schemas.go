@@ -13,14 +13,13 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 )
 
+// These schemas are the source of the CRDs: each attribute becomes a field, with its description.
+
 func policySchema() schema.Schema {
 	return schema.Schema{Attributes: map[string]schema.Attribute{
-		"id":   idAttribute("Name of the policy."),
-		"name": nameAttribute("Name of the policy. It must be in lower case, without slashes and commas."),
-		"policy": schema.StringAttribute{
-			Description: "Policy document in HCL.",
-			Required:    true,
-		},
+		"id":     idAttribute("Name of the policy."),
+		"name":   schema.StringAttribute{Description: "Name of the policy. It must be in lower case, without slashes and commas.", Required: true},
+		"policy": schema.StringAttribute{Description: "Policy document in HCL.", Required: true},
 	}}
 }
 
@@ -65,7 +64,7 @@ func appRoleSchema() schema.Schema {
 func roleSchema(method, backend string, attributes map[string]schema.Attribute) schema.Schema {
 	maps.Copy(attributes, map[string]schema.Attribute{
 		"id":   idAttribute("Mount path of the auth method and name of the role, separated by a slash."),
-		"name": nameAttribute("Name of the role, in lower case."),
+		"name": schema.StringAttribute{Description: "Name of the role, in lower case.", Required: true},
 		"backend": stringAttribute("Mount path of the "+method+" auth method, without auth/. The auth method must be mounted already. "+
 			"The path cannot be changed.", backend),
 		"token_ttl":     seconds("Initial TTL of the tokens. It must not exceed tokenMaxTtl."),
@@ -90,10 +89,6 @@ func idAttribute(description string) schema.Attribute {
 		Description: description, Computed: true,
 		PlanModifiers: []planmodifier.String{stringplanmodifier.UseStateForUnknown()},
 	}
-}
-
-func nameAttribute(description string) schema.Attribute {
-	return schema.StringAttribute{Description: description, Required: true}
 }
 
 func stringAttribute(description, defaultValue string) schema.Attribute {

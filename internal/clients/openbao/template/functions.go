@@ -25,13 +25,10 @@ var functions = template.FuncMap{
 
 var functionNames = strings.Join(slices.DeleteFunc(slices.Sorted(maps.Keys(functions)), func(n string) bool { return n == "index" }), ", ")
 
-// bounded limits the size of the argument and the result of a function. Templates can nest
+// bounded limits the size of the result of a function. Templates can nest
 // functions that make their argument longer.
 func bounded(f func(string) string) func(string) (string, error) {
 	return func(s string) (string, error) {
-		if len(s) > maxOutput {
-			return "", errTooLarge
-		}
 		r := f(s)
 		if len(r) > maxOutput {
 			return "", errTooLarge
