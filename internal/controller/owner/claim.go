@@ -1,6 +1,7 @@
 package owner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -14,6 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+// This file handles Crossplane's claims: namespaced objects that each refer to a cluster-scoped
+// composite. The claim, not its composite, owns the external resources.
+
 // labelClaim is the label with the name of the claim that Crossplane sets on composed resources.
 const labelClaim = "crossplane.io/claim-name"
 
@@ -25,21 +29,17 @@ func KnownAs(o metav1.Object) string {
 	if ref == nil {
 		return ""
 	}
-	if claim := o.GetLabels()[labelClaim]; claim != "" {
-		return claim
-	}
-	return ref.Name
+	return cmp.Or(o.GetLabels()[labelClaim], ref.Name)
 }
 
 // kindPrefix precedes the kind of the claim in the kind of its composite: XTenant is the composite
 // of the claim Tenant. This is the convention of Crossplane's documentation.
 const kindPrefix = "X"
 
-// Behind returns the identity of the composite's claim, or of the composite if it has no claim. It
-// trusts the claim reference of a cluster-scoped composite, because only Crossplane and
-// administrators can write that. It fails if the claim does not exist or refers to another
-// composite.
-func Behind(ctx context.Context, live client.Reader, o client.Object, composite *unstructured.Unstructured) (Identity, error) {
+// ClaimOrComposite returns the owner of an object that a composite controls: the composite's claim,
+// or else the composite. It fails if the claim does not exist or refers to another composite. Only
+// Crossplane and administrators can write the claim reference of a cluster-scoped composite.
+func ClaimOrComposite(ctx context.Context, live client.Reader, o client.Object, composite *unstructured.Unstructured) (Identity, error) {
 	itself := Identity{UID: composite.GetUID(), Namespace: composite.GetNamespace(), Name: composite.GetName()}
 	if composite.GetNamespace() != "" {
 		return itself, nil
@@ -69,26 +69,23 @@ func Behind(ctx context.Context, live client.Reader, o client.Object, composite 
 }
 
 // hasClaim reports whether the claim that an object was composed for exists and is not being
-// deleted. Crossplane then creates the object again, also with another composite: a claim that is
-// replaced with a manifest without spec.resourceRef gets a new composite.
+// deleted. Crossplane then creates the object again, if necessary with a new composite.
 //
-// A claim counts only if it refers to the composite or is at least as old as the object. Users
-// can write the label with the name of the claim. A wrong label can only prevent the deletion of
-// the external resource.
+// The composite may be gone, so a label of the object names the claim. Users can write that label,
+// but a wrong one can only prevent the deletion of the external resource.
 func hasClaim(ctx context.Context, live client.Reader, o client.Object, ref *metav1.OwnerReference) (bool, error) {
-	name, kind := o.GetLabels()[labelClaim], strings.TrimPrefix(ref.Kind, kindPrefix)
-	if name == "" || kind == ref.Kind || !canBeComposite(ref) {
+	name := o.GetLabels()[labelClaim]
+	kind, hasPrefix := strings.CutPrefix(ref.Kind, kindPrefix)
+	if name == "" || !hasPrefix || !canBeComposite(ref) {
 		return false, nil
 	}
 	claim, err := getClaim(ctx, live, types.NamespacedName{Namespace: o.GetNamespace(), Name: name}, schema.FromAPIVersionAndKind(ref.APIVersion, kind))
-	if err != nil || claim == nil {
+	if err != nil || claim == nil || claim.GetDeletionTimestamp() != nil {
 		return false, err
 	}
-	if claim.GetDeletionTimestamp() != nil {
-		return false, nil
-	}
-	claimCreated, objectCreated := claim.GetCreationTimestamp(), o.GetCreationTimestamp()
-	return refersTo(claim, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), ref.Name) || !objectCreated.Before(&claimCreated), nil
+	// A claim that is newer than the object and has another composite only reuses the name.
+	newer := claim.GetCreationTimestamp().After(o.GetCreationTimestamp().Time)
+	return !newer || refersTo(claim, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), ref.Name), nil
 }
 
 // getClaim returns a claim, or nil if it does not exist.

@@ -8,8 +8,10 @@
 package owner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -77,12 +79,11 @@ func (r *Resolver) Of(ctx context.Context, o client.Object, gvk schema.GroupVers
 	if err != nil {
 		return Identity{}, err
 	}
-	id, err := Behind(ctx, r.live, o, c)
-	if err != nil || c.GetNamespace() == "" {
-		return id, err
+	id, err := ClaimOrComposite(ctx, r.live, o, c)
+	if namespaced := c.GetNamespace() != ""; err == nil && namespaced {
+		r.cache.Add(k, id)
 	}
-	r.cache.Add(k, id)
-	return id, nil
+	return id, err
 }
 
 // Composite returns the composite that controls an object, or nil if the object has no controller.
@@ -92,13 +93,14 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 	if ref == nil {
 		return nil, nil
 	}
-	found, err := compositeMetadata(ctx, live, o.GetNamespace(), ref)
-	switch {
-	case err != nil:
-		return nil, err
-	case !canBeComposite(ref):
+	if !canBeComposite(ref) {
 		return nil, fmt.Errorf("the controlling %s %q is not a composite: remove the owner reference", ref.Kind, ref.Name)
-	case found == nil:
+	}
+	found, err := compositeMetadata(ctx, live, o.GetNamespace(), ref)
+	if err != nil {
+		return nil, err
+	}
+	if found == nil {
 		return nil, fmt.Errorf("the controlling %s %q does not exist any more, so this object will be garbage collected", ref.Kind, ref.Name)
 	}
 	c := &unstructured.Unstructured{}
@@ -113,8 +115,8 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 
 // Alive reports whether Crossplane will create the object again after its deletion, because its
 // composite or claim exists and is not being deleted. The external resource must not be deleted
-// then. In a namespace that is being deleted nothing is created again, and neither is an object
-// that the composite has marked as removed.
+// then. It returns false if the namespace is being deleted, or if the composite has marked the
+// object as removed.
 func (r *Resolver) Alive(ctx context.Context, o client.Object) (bool, error) {
 	ref := metav1.GetControllerOf(o)
 	if ref == nil || o.GetAnnotations()[commonv1alpha1.AnnotationRemoved] != "" {
@@ -124,7 +126,7 @@ func (r *Resolver) Alive(ctx context.Context, o client.Object) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if c == nil || c.GetDeletionTimestamp() != nil {
+	if compositeGone := c == nil || c.GetDeletionTimestamp() != nil; compositeGone {
 		if found, err := hasClaim(ctx, r.live, o, ref); err != nil || !found {
 			return false, err
 		}
@@ -182,22 +184,13 @@ func get(ctx context.Context, live client.Reader, namespace string, ref *metav1.
 // spec.crossplane.resourceRefs, or in spec.resourceRefs for a composite with a claim. References of
 // a cluster-scoped composite include the namespace.
 func listsResource(composite *unstructured.Unstructured, o client.Object, gvk schema.GroupVersionKind) bool {
-	for _, path := range [][]string{{"spec", "crossplane", "resourceRefs"}, {"spec", "resourceRefs"}} {
-		refs, _, _ := unstructured.NestedSlice(composite.Object, path...)
-		for _, ref := range refs {
-			m, ok := ref.(map[string]any)
-			if !ok {
-				continue
-			}
-			namespace, _ := m["namespace"].(string)
-			if namespace == "" {
-				namespace = composite.GetNamespace()
-			}
-			sameKind := m["apiVersion"] == gvk.GroupVersion().String() && m["kind"] == gvk.Kind
-			if sameKind && namespace == o.GetNamespace() && m["name"] == o.GetName() {
-				return true
-			}
-		}
-	}
-	return false
+	namespaced, _, _ := unstructured.NestedSlice(composite.Object, "spec", "crossplane", "resourceRefs")
+	withClaim, _, _ := unstructured.NestedSlice(composite.Object, "spec", "resourceRefs")
+	return slices.ContainsFunc(slices.Concat(namespaced, withClaim), func(item any) bool {
+		ref, _ := item.(map[string]any)
+		namespace, _ := ref["namespace"].(string)
+		sameKind := ref["apiVersion"] == gvk.GroupVersion().String() && ref["kind"] == gvk.Kind
+		sameNamespace := cmp.Or(namespace, composite.GetNamespace()) == o.GetNamespace()
+		return sameKind && sameNamespace && ref["name"] == o.GetName()
+	})
 }

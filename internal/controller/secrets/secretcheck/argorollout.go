@@ -30,20 +30,15 @@ func newArgoRollout() client.Object {
 func deploymentOf(u *unstructured.Unstructured) (*appsv1.Deployment, error) {
 	r := struct {
 		Metadata metav1.ObjectMeta `json:"metadata"`
-		Spec     struct {
-			Replicas *int32                 `json:"replicas"`
-			Selector *metav1.LabelSelector  `json:"selector"`
-			Template corev1.PodTemplateSpec `json:"template"`
-			Paused   bool                   `json:"paused"`
-		} `json:"spec"`
+		// A Rollout has the same spec as a Deployment, except for its strategy, which is dropped.
+		Spec   appsv1.DeploymentSpec `json:"spec"`
 		Status struct {
 			ObservedGeneration string `json:"observedGeneration"`
 			Phase              string `json:"phase"`
 		} `json:"status"`
 	}{}
 	err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &r)
-	d := &appsv1.Deployment{ObjectMeta: r.Metadata}
-	d.Spec.Replicas, d.Spec.Selector, d.Spec.Template, d.Spec.Paused = r.Spec.Replicas, r.Spec.Selector, r.Spec.Template, r.Spec.Paused
+	d := &appsv1.Deployment{ObjectMeta: r.Metadata, Spec: r.Spec}
 	if r.Status.ObservedGeneration != strconv.FormatInt(r.Metadata.Generation, 10) {
 		return d, err // The phase is about an earlier spec.
 	}

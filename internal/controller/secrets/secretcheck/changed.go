@@ -41,23 +41,24 @@ func newChangeTracker() *changeTracker {
 	return &changeTracker{key: []byte(rand.Text()), seen: map[types.UID]dataVersion{}}
 }
 
-// changedAt returns when the data of the Secret of a SecretCheck last changed. If there was no
-// previous evaluation in this process, it uses the status, and then the metadata of the Secret.
+// changedAt returns when the data of the Secret of a SecretCheck last changed. Unless it knows
+// better, that is the time of the last write in the managed fields of the Secret.
 func (t *changeTracker) changedAt(mg *v1alpha1.SecretCheck, s *corev1.Secret, now time.Time) metav1.Time {
 	current := dataVersion{digest: t.digest(s), changedAt: writtenAt(s)}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	previous, known := t.seen[mg.UID]
-	last := mg.Status.AtProvider.ObservedSecret
-	sameAsStatus := last != nil && last.UID == string(s.UID) && last.ResourceVersion == s.ResourceVersion
+	observed := mg.Status.AtProvider.ObservedSecret
+	sameAsStatus := observed != nil && observed.UID == string(s.UID) && observed.ResourceVersion == s.ResourceVersion
 	switch {
 	case known && previous.digest == current.digest:
 		current.changedAt = previous.changedAt
 	case known && !previous.changedAt.Before(&current.changedAt):
-		// The API server does not record when a key was removed.
+		// The data differs, but the managed fields have no newer time, as when a key was removed.
 		current.changedAt = metav1.NewTime(now.Truncate(time.Second))
-	case !known && sameAsStatus && last.DataChangedTime != nil:
-		current.changedAt = *last.DataChangedTime
+	case !known && sameAsStatus && observed.DataChangedTime != nil:
+		// The provider has restarted, and the status is still about this version of the Secret.
+		current.changedAt = *observed.DataChangedTime
 	}
 	t.seen[mg.UID] = current
 	return current.changedAt

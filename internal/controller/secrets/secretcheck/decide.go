@@ -12,6 +12,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
+// This file is the second step of Observe: it computes the conditions from the facts.
+
 // A condition is the status and the reason of a condition.
 type condition struct {
 	status corev1.ConditionStatus
@@ -20,12 +22,16 @@ type condition struct {
 
 func unknown(r contract.Reason) condition { return condition{corev1.ConditionUnknown, r} }
 
-// outcome returns True if a check found nothing, otherwise False with the reason.
+func failed(r contract.Reason) condition { return condition{corev1.ConditionFalse, r} }
+
+var passed = condition{corev1.ConditionTrue, contract.ReasonRulesSatisfied}
+
+// outcome converts the reason that a check returns to a condition.
 func outcome(r contract.Reason) condition {
 	if r == contract.ReasonNone || r == contract.ReasonRulesSatisfied {
-		return condition{corev1.ConditionTrue, contract.ReasonRulesSatisfied}
+		return passed
 	}
-	return condition{corev1.ConditionFalse, r}
+	return failed(r)
 }
 
 // A decision is the outcome of one evaluation. It contains no values of the Secret.
@@ -37,114 +43,117 @@ type decision struct {
 	secret    *v1alpha1.ObservedSecret
 	result    contract.Result
 	workloads []v1alpha1.WorkloadStatus
-	// restarts are the workloads that must be restarted now, for a version of the Secret.
-	restarts []dueRestart
-	version  string
-	// injections are the workloads that get variables now.
+	// restarts and injections are the changes of workloads that Update applies.
+	restarts   []dueRestart
 	injections []dueInjection
-	// contract is the UID that a workload must approve for restarts and injection.
-	contract string
-	// next is when time alone can change the decision, as when a certificate expires. Zero is
+	// secretVersion is the version of the Secret that the restarts are for.
+	secretVersion string
+	// contractUID is for messages that explain how a workload approves the contract.
+	contractUID string
+	// nextChange is when time alone can change the decision, as when a certificate expires. Zero is
 	// never.
-	next time.Time
+	nextChange time.Time
 }
 
-// undecided returns a decision for a Secret that was not read. Conditions for unused features are
-// True.
-func undecided(spec contract.Spec, satisfied condition, reason contract.Reason) decision {
-	v := decision{satisfied: satisfied, conditions: map[xpv2.ConditionType]condition{
-		v1alpha1.TypeSecretExists: unknown(reason),
-		v1alpha1.TypeKeysValid:    unknown(reason),
-	}}
-	for t, configured := range map[xpv2.ConditionType]bool{
-		v1alpha1.TypeExternalSecretReady:     spec.ExternalSecret != "",
-		v1alpha1.TypeWorkloadsConfigured:     len(spec.Workloads) > 0,
-		v1alpha1.TypeRotationPolicySatisfied: spec.MaxAge != nil,
-		v1alpha1.TypeWorkloadsCurrent:        spec.RestartOnChange,
-	} {
-		v.conditions[t] = condition{corev1.ConditionTrue, contract.ReasonNotConfigured}
+// undecided returns a decision in which all conditions are Unknown with the given reason. Conditions
+// of features that the contract does not use are True.
+func undecided(spec contract.Spec, reason contract.Reason) decision {
+	unknownIf := func(configured bool) condition {
 		if configured {
-			v.conditions[t] = unknown(reason)
+			return unknown(reason)
 		}
+		return condition{corev1.ConditionTrue, contract.ReasonNotConfigured}
 	}
-	return v
+	return decision{satisfied: unknown(reason), conditions: map[xpv2.ConditionType]condition{
+		v1alpha1.TypeSecretExists:            unknown(reason),
+		v1alpha1.TypeKeysValid:               unknown(reason),
+		v1alpha1.TypeExternalSecretReady:     unknownIf(spec.ExternalSecret != ""),
+		v1alpha1.TypeWorkloadsConfigured:     unknownIf(len(spec.Workloads) > 0),
+		v1alpha1.TypeRotationPolicySatisfied: unknownIf(spec.MaxAge != nil),
+		v1alpha1.TypeWorkloadsCurrent:        unknownIf(spec.RestartOnChange),
+	}}
 }
 
 // decide evaluates a contract against the objects that gather has read. It does no I/O.
 func decide(spec contract.Spec, f facts, now time.Time) decision {
-	if !f.check.SpecValid {
-		v := undecided(spec, outcome(contract.ReasonInvalidSpec), contract.ReasonInvalidSpec)
-		v.result = f.check
-		return v
+	if !f.specCheck.SpecValid {
+		d := undecided(spec, contract.ReasonInvalidSpec)
+		d.satisfied, d.result = failed(contract.ReasonInvalidSpec), f.specCheck
+		return d
 	}
-	if !f.approved {
-		return undecided(spec, outcome(contract.ReasonAccessNotApproved), contract.ReasonAccessNotApproved)
+	if !f.granted {
+		d := undecided(spec, contract.ReasonAccessNotApproved)
+		d.satisfied = failed(contract.ReasonAccessNotApproved)
+		return d
 	}
 
-	v := undecided(spec, condition{}, f.noSecret)
+	// Checks that need the Secret stay Unknown if it is missing. The others replace their condition.
+	d := undecided(spec, f.noSecret)
+	d.contractUID = f.contractID.uid
 	if f.noSecret == contract.ReasonSecretNotFound {
-		v.conditions[v1alpha1.TypeSecretExists] = outcome(f.noSecret)
+		d.conditions[v1alpha1.TypeSecretExists] = failed(f.noSecret)
 	}
 	if s := f.secret; s != nil {
-		v.secret = &v1alpha1.ObservedSecret{Name: s.Name, UID: string(s.UID), ResourceVersion: s.ResourceVersion, DataChangedTime: &f.changedAt}
-		v.conditions[v1alpha1.TypeSecretExists] = outcome(contract.ReasonNone)
+		d.secret = &v1alpha1.ObservedSecret{Name: s.Name, UID: string(s.UID), ResourceVersion: s.ResourceVersion, DataChangedTime: &f.changedAt}
+		d.conditions[v1alpha1.TypeSecretExists] = passed
 
-		v.result = contract.Evaluate(spec.Rules, s.Data, now)
-		v.changesAt(v.result.NextChange)
-		v.conditions[v1alpha1.TypeKeysValid] = outcome(v.result.Reason())
+		d.result = contract.Evaluate(spec.Rules, s.Data, now)
+		d.changesAt(d.result.NextChange)
+		d.conditions[v1alpha1.TypeKeysValid] = outcome(d.result.Reason())
 
 		if spec.MaxAge != nil {
 			rotatedAt, ok := s.Annotations[spec.RotatedAtAnnotation]
 			reason, next := contract.Rotation(rotatedAt, ok, *spec.MaxAge, now)
-			v.changesAt(next)
-			v.conditions[v1alpha1.TypeRotationPolicySatisfied] = outcome(reason)
+			d.changesAt(next)
+			d.conditions[v1alpha1.TypeRotationPolicySatisfied] = outcome(reason)
 		}
 	}
 	if spec.ExternalSecret != "" {
-		v.conditions[v1alpha1.TypeExternalSecretReady] = decideExternalSecret(spec, f)
+		d.conditions[v1alpha1.TypeExternalSecretReady] = decideExternalSecret(spec, f)
 	}
 	if len(spec.Workloads) > 0 {
-		v.workloads, v.conditions[v1alpha1.TypeWorkloadsConfigured] = decideWorkloads(spec, f)
+		d.workloads, d.conditions[v1alpha1.TypeWorkloadsConfigured] = decideWorkloads(spec, f)
 	}
 
-	v.satisfied, v.contract = v.combined(spec.Policy), f.contract
+	d.satisfied = d.combined(spec.Policy)
 	if f.restart != nil {
-		v.decideRestarts(spec, &f, now)
+		d.decideRestarts(&f, now)
 	}
 	if spec.InjectionMode == contract.InjectionEnvVars {
-		v.decideInjections(spec, &f)
+		d.decideInjections(spec, &f)
 	}
-	return v
+	return d
 }
 
-// combined combines the conditions that a policy requires.
-func (v *decision) combined(p v1alpha1.Policy) condition {
-	required := []condition{v.conditions[v1alpha1.TypeSecretExists], v.conditions[v1alpha1.TypeKeysValid]}
+// combined returns the condition Satisfied, which combines the conditions that a policy requires.
+func (d *decision) combined(p v1alpha1.Policy) condition {
+	required := []condition{d.conditions[v1alpha1.TypeSecretExists], d.conditions[v1alpha1.TypeKeysValid]}
 	if p.RequireExternalSecretReady {
-		required = append(required, v.conditions[v1alpha1.TypeExternalSecretReady])
+		required = append(required, d.conditions[v1alpha1.TypeExternalSecretReady])
 	}
 	if p.RequireWorkloadReference {
-		required = append(required, v.conditions[v1alpha1.TypeWorkloadsConfigured])
+		required = append(required, d.conditions[v1alpha1.TypeWorkloadsConfigured])
 	}
 	if p.RequireRotationPolicy {
-		required = append(required, v.conditions[v1alpha1.TypeRotationPolicySatisfied])
+		required = append(required, d.conditions[v1alpha1.TypeRotationPolicySatisfied])
 	}
 	return combine(required)
 }
 
-// combine returns the first condition that is False, or else the first one that is Unknown.
+// combine returns the first condition that is False, or else the first one that is Unknown,
+// or else passed.
 func combine(conditions []condition) condition {
 	for _, status := range []corev1.ConditionStatus{corev1.ConditionFalse, corev1.ConditionUnknown} {
 		if i := slices.IndexFunc(conditions, func(c condition) bool { return c.status == status }); i >= 0 {
 			return conditions[i]
 		}
 	}
-	return outcome(contract.ReasonNone)
+	return passed
 }
 
-// changesAt sets next to t if t is earlier.
-func (v *decision) changesAt(t time.Time) {
-	if !t.IsZero() && (v.next.IsZero() || t.Before(v.next)) {
-		v.next = t
+// changesAt sets nextChange to t if t is earlier.
+func (d *decision) changesAt(t time.Time) {
+	if !t.IsZero() && (d.nextChange.IsZero() || t.Before(d.nextChange)) {
+		d.nextChange = t
 	}
 }

@@ -1,11 +1,13 @@
 package secretcheck
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -21,30 +23,21 @@ type externalSecret struct {
 			Name           string `json:"name"`
 			CreationPolicy string `json:"creationPolicy"`
 			// Manifest selects another kind of target. Without it, the target is a Secret.
-			Manifest *struct {
-				APIVersion string `json:"apiVersion"`
-				Kind       string `json:"kind"`
-			} `json:"manifest"`
+			Manifest *metav1.TypeMeta `json:"manifest"`
 		} `json:"target"`
 	} `json:"spec"`
 	Status struct {
 		// SyncedResourceVersion starts with the generation that was synced last, and a dash.
-		SyncedResourceVersion string `json:"syncedResourceVersion"`
-		Conditions            []struct {
-			Type   string `json:"type"`
-			Status string `json:"status"`
-		} `json:"conditions"`
+		SyncedResourceVersion string             `json:"syncedResourceVersion"`
+		Conditions            []metav1.Condition `json:"conditions"`
 	} `json:"status"`
 }
 
-// writes reports whether the ExternalSecret with the given name writes a Secret.
-func (s externalSecret) writes(name, secret string) bool {
+// writes reports whether the ExternalSecret writes a Secret. Its own name is the default target.
+func (s externalSecret) writes(ownName, secret string) bool {
 	t := s.Spec.Target
-	if t.Name != "" {
-		name = t.Name
-	}
-	targetIsSecret := t.Manifest == nil || t.Manifest.APIVersion == "v1" && t.Manifest.Kind == "Secret"
-	return targetIsSecret && name == secret && t.CreationPolicy != "None"
+	targetIsSecret := t.Manifest == nil || (t.Manifest.APIVersion == "v1" && t.Manifest.Kind == "Secret")
+	return targetIsSecret && cmp.Or(t.Name, ownName) == secret && t.CreationPolicy != "None"
 }
 
 // decideExternalSecret checks that the ExternalSecret of the contract, and no other, delivers the
@@ -60,18 +53,19 @@ func decideExternalSecret(spec contract.Spec, f facts) condition {
 	}
 	named := slices.IndexFunc(f.externalSecrets, func(u unstructured.Unstructured) bool { return u.GetName() == spec.ExternalSecret })
 	if named < 0 {
-		return outcome(contract.ReasonExternalSecretNotFound)
+		return failed(contract.ReasonExternalSecretNotFound)
 	}
 	if reason := deliveryReason(&f.externalSecrets[named], spec.Secret, f.secret); reason != contract.ReasonNone {
-		return outcome(reason)
+		return failed(reason)
 	}
 	for i, u := range f.externalSecrets {
 		s := externalSecret{}
-		if i != named && runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &s) == nil && s.writes(u.GetName(), spec.Secret) {
-			return outcome(contract.ReasonExternalSecretTargetContested)
+		err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &s)
+		if err == nil && i != named && s.writes(u.GetName(), spec.Secret) {
+			return failed(contract.ReasonExternalSecretTargetContested)
 		}
 	}
-	return outcome(contract.ReasonNone)
+	return passed
 }
 
 // deliveryReason returns why an ExternalSecret does not deliver a Secret, or ReasonNone.
@@ -83,11 +77,9 @@ func deliveryReason(u *unstructured.Unstructured, name string, secret *corev1.Se
 	if !s.writes(u.GetName(), name) {
 		return contract.ReasonExternalSecretTargetMismatch
 	}
-	ready := false
-	for _, c := range s.Status.Conditions {
-		ready = ready || c.Type == "Ready" && c.Status == string(corev1.ConditionTrue)
-	}
-	if !ready || !strings.HasPrefix(s.Status.SyncedResourceVersion, strconv.FormatInt(u.GetGeneration(), 10)+"-") {
+	ready := meta.IsStatusConditionTrue(s.Status.Conditions, "Ready")
+	specSynced := strings.HasPrefix(s.Status.SyncedResourceVersion, strconv.FormatInt(u.GetGeneration(), 10)+"-")
+	if !ready || !specSynced {
 		return contract.ReasonExternalSecretNotReady
 	}
 	// The default creation policy is Owner.

@@ -2,43 +2,34 @@ package secretcheck
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/contract"
-	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
-// enabled is the value of a label or an annotation that allows something.
-const enabled = "true"
+// This file is the first step of Observe: it reads the objects that a contract refers to.
 
 const kindExternalSecret = "ExternalSecret"
 
 // facts are everything that one evaluation depends on.
 type facts struct {
-	// check is the result of validating the contract itself. If it is invalid, nothing else is
-	// read.
-	check contract.Result
-
-	// approved reports whether the contract is allowed to check the Secret. If not, nothing else is
-	// read.
-	approved bool
+	// specCheck is the result of validating the contract itself, and granted reports whether the
+	// contract is allowed to check the Secret. If one of them fails, nothing else is read.
+	specCheck contract.Result
+	granted   bool
 
 	secret *corev1.Secret
 	// noSecret is the reason why secret is nil.
@@ -51,19 +42,16 @@ type facts struct {
 
 	workloads []workload
 
-	// contract is the UID that a workload must approve before the provider changes it. It is empty
-	// if the SecretCheck differs from its contract, and without restarts and injection.
-	contract string
-	// contractName is the name that a workload can approve instead. It is empty unless the namespace
-	// allows that.
-	contractName string
-	// contractErr is set if the contract cannot be read.
-	contractErr error
-	// last is the previous observation, and sameSpec reports whether it is about the current spec.
-	last     v1alpha1.ContractObservation
+	// contractID is what a workload must list in an annotation before the provider changes it. It is
+	// read only for restarts and injection.
+	contractID    contractID
+	contractIDErr error
+
+	// previous is the status before this evaluation. sameSpec is false if the spec has changed since.
+	previous v1alpha1.ContractObservation
 	sameSpec bool
 
-	// restart is nil without rotation.restartOnChange and without the Secret.
+	// restart is nil unless the Secret exists and rotation.restartOnChange is set.
 	restart *restartFacts
 }
 
@@ -80,28 +68,25 @@ type workload struct {
 	podsErr error
 }
 
-// lists reports whether an annotation of the workload has a word.
+// lists reports whether an annotation of the workload, a list separated by spaces, contains a word.
 func (w workload) lists(annotation, word string) bool {
 	return slices.Contains(strings.Fields(w.object.GetAnnotations()[annotation]), word)
 }
 
-// approves reports whether the owner of the workload has approved the contract.
-func (w workload) approves(f *facts) bool {
-	return w.lists(v1alpha1.AnnotationApprovedContract, f.contract) || w.lists(v1alpha1.AnnotationApprovedContractName, f.contractName)
-}
-
-// gather reads the facts. It returns an error if it cannot find out whether the contract is
-// approved, or cannot read the Secret. Errors about other objects are facts.
+// gather reads the facts. It fails only if it cannot read the SecretAccessGrants or the Secret. Other
+// errors are stored in the facts, so that the remaining checks still run.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec contract.Spec) (facts, error) {
 	f := facts{
-		check: spec.Check(), last: mg.Status.AtProvider.ContractObservation,
-		sameSpec: mg.GetCondition(v1alpha1.TypeSatisfied).ObservedGeneration == mg.Generation,
+		specCheck: spec.Check(),
+		previous:  mg.Status.AtProvider.ContractObservation,
+		sameSpec:  mg.GetCondition(v1alpha1.TypeSatisfied).ObservedGeneration == mg.Generation,
 	}
-	if !f.check.SpecValid {
+	if !f.specCheck.SpecValid {
 		return f, nil
 	}
 	var err error
-	if f.approved, err = e.approved(ctx, mg, spec); err != nil || !f.approved {
+	f.granted, err = e.granted(ctx, mg, spec)
+	if err != nil || !f.granted {
 		return f, err
 	}
 
@@ -117,59 +102,48 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec co
 		f.changedAt = e.changes.changedAt(mg, f.secret, e.now())
 	}
 
-	log := ctrl.LoggerFrom(ctx)
 	if spec.ExternalSecret != "" {
 		l := &unstructured.UnstructuredList{}
 		l.SetAPIVersion(spec.ExternalSecretAPIVersion)
 		l.SetKind(kindExternalSecret + "List")
 		f.externalSecretsErr = e.live.List(ctx, l, client.InNamespace(mg.Namespace))
 		f.externalSecrets = l.Items
-		if err := f.externalSecretsErr; err != nil && !denied(err) && !notServed(err) {
-			log.Error(err, "cannot list ExternalSecrets")
-		}
+		logUnexpected(ctx, f.externalSecretsErr, "cannot list ExternalSecrets")
 	}
 	for _, ref := range spec.Workloads {
-		w := workload{Workload: ref, object: workloadObjects[ref.Kind]()}
-		w.err = e.live.Get(ctx, types.NamespacedName{Namespace: mg.Namespace, Name: ref.Name}, w.object)
-		if u, ok := w.object.(*unstructured.Unstructured); ok && w.err == nil {
-			w.object, w.err = deploymentOf(u)
-		}
-		w.podController = podControllerOf(w.object)
-		if w.err != nil && !denied(w.err) && !notServed(w.err) {
-			log.Error(w.err, "cannot get workload", "kind", ref.Kind, "name", ref.Name)
-		}
-		f.workloads = append(f.workloads, w)
+		f.workloads = append(f.workloads, e.getWorkload(ctx, mg.Namespace, ref))
 	}
 	if spec.RestartOnChange || spec.InjectionMode == contract.InjectionEnvVars {
-		if f.contractErr = e.gatherContract(ctx, mg, &f); f.contractErr != nil {
-			log.Error(f.contractErr, "cannot decide about changes of workloads")
+		f.contractID, f.contractIDErr = e.getContractID(ctx, mg, f.workloads)
+		if f.contractIDErr != nil {
+			ctrl.LoggerFrom(ctx).Error(f.contractIDErr, "cannot decide about changes of workloads")
 		}
 	}
 	if spec.RestartOnChange && f.secret != nil {
-		f.restart = e.gatherRestart(ctx, mg, &f)
+		f.restart = e.gatherRestart(ctx, mg, f.secret)
+		for i, w := range f.workloads {
+			f.workloads[i].pods, f.workloads[i].podsErr = e.listPods(ctx, w)
+		}
 	}
 	return f, nil
 }
 
-// gatherContract reads the UID and the name with which workloads can approve the contract.
-func (e *external) gatherContract(ctx context.Context, mg *v1alpha1.SecretCheck, f *facts) error {
-	ref, same, err := e.reference(ctx, mg)
-	if !same {
-		return err
+// getWorkload reads a workload. An Argo Rollout is converted to a Deployment.
+func (e *external) getWorkload(ctx context.Context, namespace string, ref contract.Workload) workload {
+	o := workloadObjects[ref.Kind]()
+	err := e.live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: ref.Name}, o)
+	if argo, ok := o.(*unstructured.Unstructured); ok && err == nil {
+		o, err = deploymentOf(argo)
 	}
-	f.contract = ref.UID
-	named := slices.ContainsFunc(f.workloads, func(w workload) bool {
-		return w.err == nil && w.lists(v1alpha1.AnnotationApprovedContractName, ref.Name)
-	})
-	standalone := ref.UID == string(mg.UID)
-	if !named || standalone { // A SecretCheck without a contract could impersonate one by using its name.
-		return nil
+	logUnexpected(ctx, err, "cannot get workload", "kind", ref.Kind, "name", ref.Name)
+	return workload{Workload: ref, podController: podControllerOf(o), object: o, err: err}
+}
+
+// logUnexpected logs an error, unless the reason of a condition fully explains it.
+func logUnexpected(ctx context.Context, err error, message string, keysAndValues ...any) {
+	if err != nil && !denied(err) && !notServed(err) {
+		ctrl.LoggerFrom(ctx).Error(err, message, keysAndValues...)
 	}
-	ns, err := connect.Namespace(ctx, e.live, mg.Namespace)
-	if err == nil && ns.Labels[v1alpha1.LabelAllowApprovalByName] == enabled {
-		f.contractName = ref.Name
-	}
-	return err
 }
 
 func denied(err error) bool { return kerrors.IsForbidden(err) || kerrors.IsUnauthorized(err) }
@@ -186,84 +160,4 @@ var workloadObjects = map[string]func() client.Object{
 	"Job":         func() client.Object { return &batchv1.Job{} },
 	"CronJob":     func() client.Object { return &batchv1.CronJob{} },
 	"Rollout":     newArgoRollout,
-}
-
-// reference returns the contract that a SecretCheck belongs to, or the SecretCheck itself if it has
-// no contract.
-//
-// Approvals name the contract, not its SecretCheck. Anyone who can edit the SecretCheck could ask
-// for something else, so reference returns false if it differs from the contract.
-func (e *external) reference(ctx context.Context, mg *v1alpha1.SecretCheck) (ref v1alpha1.ContractReference, same bool, err error) {
-	composite, err := owner.Composite(ctx, e.live, mg, v1alpha1.SecretCheckGroupVersionKind)
-	if err != nil {
-		return ref, false, err
-	}
-	if composite == nil {
-		return v1alpha1.ContractReference{Name: mg.Name, UID: string(mg.UID)}, true, nil
-	}
-	if !sameChecks(composite, mg.Spec.ForProvider.ContractParameters) {
-		return ref, false, nil
-	}
-	id, err := owner.Behind(ctx, e.live, mg, composite)
-	return v1alpha1.ContractReference{Name: id.Name, UID: string(id.UID)}, err == nil, err
-}
-
-// approved reports whether the contract is allowed to check the Secret. In the mode "grants", one
-// SecretAccessGrant must cover the whole contract.
-func (e *external) approved(ctx context.Context, mg *v1alpha1.SecretCheck, spec contract.Spec) (bool, error) {
-	if !e.grants {
-		return true, nil
-	}
-	ref, same, err := e.reference(ctx, mg)
-	if err != nil || !same {
-		return false, err
-	}
-	// This client has no cache, so a revoked grant has no effect any more.
-	l := &v1alpha1.SecretAccessGrantList{}
-	if err := e.live.List(ctx, l, client.InNamespace(mg.Namespace)); err != nil {
-		return false, fmt.Errorf("cannot list SecretAccessGrants: %w", err)
-	}
-	return slices.ContainsFunc(l.Items, func(g v1alpha1.SecretAccessGrant) bool {
-		return g.DeletionTimestamp == nil && covers(g.Spec, ref, spec)
-	}), nil
-}
-
-// sameChecks reports whether a contract has the same rules for the Secret as its SecretCheck. The
-// ExternalSecret and the policy can differ: the function sets them for a Secret that it provisions.
-func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractParameters) bool {
-	// A TerdutServer has no rules. It only needs to know when its password changes, and the grant
-	// names the Secret.
-	if kind := composite.GetKind(); kind == "TerdutServer" || kind == "XTerdutServer" {
-		s := contract.NewSpec(check, nil)
-		onlyRequiresKey := len(s.Rules) == 1 && slices.Equal(contract.RuleTypes(s.Rules), []string{contract.RuleRequired})
-		return onlyRequiresKey && len(s.Workloads) == 0 && s.MaxAge == nil
-	}
-	c := struct {
-		Spec v1alpha1.ContractParameters `json:"spec"`
-	}{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(composite.Object, &c); err != nil {
-		return false // The owner is not a SecretContract.
-	}
-	want, got := contract.Sorted(c.Spec), contract.Sorted(check)
-	return equality.Semantic.DeepEqual(
-		[]any{want.SecretRef, want.RequiredKeys, want.WorkloadRefs, want.Rotation, want.Injection},
-		[]any{got.SecretRef, got.RequiredKeys, got.WorkloadRefs, got.Rotation, got.Injection})
-}
-
-// covers reports whether a grant covers a whole contract.
-func covers(g v1alpha1.SecretAccessGrantSpec, ref v1alpha1.ContractReference, s contract.Spec) bool {
-	if g.ContractRef != ref || g.SecretName != s.Secret {
-		return false
-	}
-	for _, t := range contract.RuleTypes(s.Rules) {
-		if !slices.Contains(g.RuleTypes, t) {
-			return false
-		}
-	}
-	for _, w := range s.Workloads {
-		if !slices.Contains(g.Workloads, v1alpha1.GrantedWorkload{APIVersion: w.APIVersion, Kind: w.Kind, Name: w.Name}) {
-			return false
-		}
-	}
-	return true
 }

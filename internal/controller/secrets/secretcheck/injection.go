@@ -33,9 +33,9 @@ const (
 
 // An injection has the inputs for the decision whether one workload gets variables.
 type injection struct {
-	*facts
 	workload
 
+	facts  *facts
 	target consume.Target
 	// missing are the variables that the workload does not have.
 	missing []consume.Variable
@@ -44,17 +44,17 @@ type injection struct {
 }
 
 // decideInjections decides which workloads get variables now, and reports the others.
-func (v *decision) decideInjections(spec contract.Spec, f *facts) {
+func (d *decision) decideInjections(spec contract.Spec, f *facts) {
+	// The injection is what makes the workloads refer to the Secret, so it cannot wait for that.
 	policy := spec.Policy
-	policy.RequireWorkloadReference = false // The injection is what satisfies it.
+	policy.RequireWorkloadReference = false
+	satisfied := d.combined(policy).status == corev1.ConditionTrue
 	for n, w := range f.workloads {
 		if w.err != nil {
 			continue
 		}
-		i := injection{
-			facts: f, workload: w, satisfied: v.combined(policy).status == corev1.ConditionTrue,
-			target: consume.Target{Secret: spec.Secret, Rules: spec.Rules, Containers: w.Containers, Consumption: contract.ConsumptionEnvVars},
-		}
+		target := consume.Target{Secret: spec.Secret, Rules: spec.Rules, Containers: w.Containers, Consumption: contract.ConsumptionEnvVars}
+		i := injection{workload: w, facts: f, target: target, satisfied: satisfied}
 		status := &v1alpha1.InjectionStatus{}
 		for _, variable := range consume.Variables(&w.template.Spec, i.target) {
 			if variable.Missing {
@@ -64,22 +64,22 @@ func (v *decision) decideInjections(spec contract.Spec, f *facts) {
 				status.Variables = append(status.Variables, variable.String())
 			}
 		}
-		reason := i.decide()
-		if reason == contract.ReasonNone {
-			v.injections = append(v.injections, dueInjection{Workload: w.Workload, variables: len(i.missing), patch: i.patch()})
-			reason = contract.ReasonInjectionRequested
+		status.Reason = i.decide()
+		if status.Reason == contract.ReasonNone {
+			d.injections = append(d.injections, dueInjection{Workload: w.Workload, variables: len(i.missing), patch: i.patch()})
+			status.Reason = contract.ReasonInjectionRequested
 			if i.lastReason() == contract.ReasonInjectionNotPermitted {
-				reason = contract.ReasonInjectionNotPermitted // Update tries again.
+				status.Reason = contract.ReasonInjectionNotPermitted // It stays until a retry succeeds.
 			}
 		}
-		status.Reason = reason
-		v.workloads[n].Injection = status
+		d.workloads[n].Injection = status
 	}
 }
 
-// decide returns ReasonNone if the provider must add the missing variables now.
+// decide returns the reason for the status, or ReasonNone if the provider must add the variables now.
 func (i *injection) decide() contract.Reason {
-	switch r := consume.Check(i.template, i.target).Reason; r { // Other reasons do not prevent the injection.
+	// Adding variables cannot fix these mistakes in the template.
+	switch r := consume.Check(i.template, i.target).Reason; r {
 	case contract.ReasonEnvConflict, contract.ReasonContainerNotFound, contract.ReasonEvaluationBudgetExceeded:
 		return r
 	}
@@ -90,7 +90,7 @@ func (i *injection) decide() contract.Reason {
 		return contract.ReasonContractNotSatisfied
 	case !i.rollingUpdate:
 		return contract.ReasonUnsupportedRolloutStrategy
-	case i.contractErr != nil:
+	case i.facts.contractIDErr != nil:
 		return contract.ReasonWorkloadReadFailed
 	case !i.approvesAll():
 		return contract.ReasonInjectionNotApproved
@@ -109,18 +109,18 @@ func (i *injection) decide() contract.Reason {
 // The UID alone is not enough: anyone who can change the contract could then add variables such as
 // LD_PRELOAD. The admission policy provider-terdut-writes also checks the variables.
 func (i *injection) approvesAll() bool {
-	return i.approves(i.facts) &&
-		!slices.ContainsFunc(i.missing, func(v consume.Variable) bool { return !i.lists(v1alpha1.AnnotationApprovedVariables, v.String()) })
+	unapproved := func(v consume.Variable) bool { return !i.lists(v1alpha1.AnnotationApprovedVariables, v.String()) }
+	return i.facts.contractID.approvedBy(i.workload) && !slices.ContainsFunc(i.missing, unapproved)
 }
 
 // lastReason returns the previous reason. It is empty if the contract has changed since, or if the
 // workload was recreated.
 func (i *injection) lastReason() contract.Reason {
-	created := i.object.GetCreationTimestamp()
-	if !i.sameSpec || i.last.LastCheckedTime == nil || !created.Before(i.last.LastCheckedTime) {
+	created, lastChecked := i.object.GetCreationTimestamp(), i.facts.previous.LastCheckedTime
+	if !i.facts.sameSpec || lastChecked == nil || !created.Before(lastChecked) {
 		return ""
 	}
-	if s := statusOf(i.last.WorkloadStatuses, i.Workload); s != nil && s.Injection != nil {
+	if s := statusOf(i.facts.previous.WorkloadStatuses, i.Workload); s != nil && s.Injection != nil {
 		return s.Injection.Reason
 	}
 	return ""

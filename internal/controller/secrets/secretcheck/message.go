@@ -1,7 +1,6 @@
 package secretcheck
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,46 +11,55 @@ import (
 )
 
 // message returns the message of a condition: what is wrong, and what to do. It is empty if nothing
-// is wrong.
-func (v decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) string {
-	text, w := cmp.Or(messages[reason], v.violationMessage(reason)), v1alpha1.WorkloadStatus{}
-	if i := slices.IndexFunc(v.workloads, func(w v1alpha1.WorkloadStatus) bool {
-		return w.Reason == reason || w.Restart != nil && w.Restart.Reason == reason
-	}); i >= 0 {
-		w = v.workloads[i]
+// is wrong. The texts in this file have placeholders such as {secret}, which message replaces.
+func (d decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) string {
+	w := d.workloadWith(reason)
+	finding := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == reason })
+	text, approvalHint := messages[reason], approvalMessages[reason]
+	if text == "" {
+		text = d.violationMessage(reason)
 	}
-	approvalReason := reason
-	if i := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == reason }); i >= 0 && text == "" {
-		text = "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[i].Path + "."
+	if text == "" && finding >= 0 {
+		text = "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[finding].Path + "."
 		if w.Injection != nil {
-			approvalReason = w.Injection.Reason
 			text += injectionMessages[w.Injection.Reason]
+			approvalHint = approvalMessages[w.Injection.Reason]
 		}
 	}
-	if v.contract != "" {
-		text += approvalMessages[approvalReason]
+	if d.contractUID != "" {
+		text += approvalHint
 	}
 	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters, nil)
 	return strings.NewReplacer(
 		"{secret}", strconv.Quote(spec.Secret), "{source}", strconv.Quote(spec.ExternalSecret), "{annotation}", strconv.Quote(spec.RotatedAtAnnotation),
-		"{workload}", w.Kind+" "+strconv.Quote(w.Name), "{uid}", v.contract,
+		"{workload}", w.Kind+" "+strconv.Quote(w.Name), "{uid}", d.contractUID,
 	).Replace(text)
 }
 
-// violationMessage names the first violation with a reason. It is empty if there is none.
-func (v decision) violationMessage(reason contract.Reason) string {
-	if reason == contract.ReasonMissingRequiredKey && len(v.result.Missing) > 0 {
-		return fmt.Sprintf("Secret {secret} has no key %q. Missing required keys: %d.", v.result.Missing[0], v.result.MissingCount)
+// workloadWith returns the first workload that has a reason, or an empty status.
+func (d decision) workloadWith(reason contract.Reason) v1alpha1.WorkloadStatus {
+	for _, w := range d.workloads {
+		if w.Reason == reason || (w.Restart != nil && w.Restart.Reason == reason) {
+			return w
+		}
 	}
-	ofSpec := reason == contract.ReasonInvalidSpec
-	for _, f := range v.result.Violations {
+	return v1alpha1.WorkloadStatus{}
+}
+
+// violationMessage names the first violation with a reason. It is empty if there is none.
+func (d decision) violationMessage(reason contract.Reason) string {
+	if reason == contract.ReasonMissingRequiredKey && len(d.result.Missing) > 0 {
+		return fmt.Sprintf("Secret {secret} has no key %q. Missing required keys: %d.", d.result.Missing[0], d.result.MissingCount)
+	}
+	invalidSpec := reason == contract.ReasonInvalidSpec
+	for _, f := range d.result.Violations {
 		switch {
-		case ofSpec && f.Key == "":
-			return fmt.Sprintf("Field %s of the contract is invalid. Violations: %d.", f.Rule, v.result.ViolationCount)
-		case ofSpec:
-			return fmt.Sprintf("Rule %s of key %q is invalid. Violations: %d.", f.Rule, f.Key, v.result.ViolationCount)
+		case invalidSpec && f.Key == "":
+			return fmt.Sprintf("Field %s of the contract is invalid. Violations: %d.", f.Rule, d.result.ViolationCount)
+		case invalidSpec:
+			return fmt.Sprintf("Rule %s of key %q is invalid. Violations: %d.", f.Rule, f.Key, d.result.ViolationCount)
 		case f.Reason == reason:
-			return fmt.Sprintf("Key %q violates rule %s. Violations: %d.", f.Key, f.Rule, v.result.ViolationCount)
+			return fmt.Sprintf("Key %q violates rule %s. Violations: %d.", f.Key, f.Rule, d.result.ViolationCount)
 		}
 	}
 	return ""

@@ -59,14 +59,14 @@ func countMutation(operation string, err error) {
 }
 
 // measure records one evaluation.
-func measure(v decision, err error, took time.Duration) {
+func measure(d decision, err error, took time.Duration) {
 	outcome := outcomeUnknown
 	switch {
 	case err != nil:
 		outcome = outcomeError
-	case v.satisfied.status == corev1.ConditionTrue:
+	case d.satisfied.status == corev1.ConditionTrue:
 		outcome = outcomeSatisfied
-	case v.satisfied.status == corev1.ConditionFalse:
+	case d.satisfied.status == corev1.ConditionFalse:
 		outcome = outcomeViolated
 	}
 	checks.WithLabelValues(outcome).Inc()
@@ -106,12 +106,12 @@ func (c *collector) Collect(m chan<- prometheus.Metric) {
 	if err := c.kube.List(ctx, l); err != nil {
 		return // The cache is not ready. An invalid metric would break the whole scrape.
 	}
-	// Duplicate series would break the whole scrape. Users can set owner references, so that two
-	// SecretChecks have the same contract. The oldest one counts.
+	// Users can write owner references, so two SecretChecks can name the same contract. Only the
+	// oldest one is exported, because duplicate series would break the whole scrape.
 	slices.SortFunc(l.Items, func(a, b v1alpha1.SecretCheck) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	exported := map[[2]string]bool{}
+	exported := map[string]bool{}
 	for i := range l.Items {
 		s := &l.Items[i]
 		ready := 0.0
@@ -119,22 +119,19 @@ func (c *collector) Collect(m chan<- prometheus.Metric) {
 			ready = 1
 		}
 		name := contractOf(s)
-		if exported[[2]string{s.Namespace, name}] {
+		if exported[s.Namespace+"/"+name] {
 			continue
 		}
-		exported[[2]string{s.Namespace, name}] = true
+		exported[s.Namespace+"/"+name] = true
 		m <- prometheus.MustNewConstMetric(descReady, prometheus.GaugeValue, ready, s.Namespace, name)
 		m <- prometheus.MustNewConstMetric(descMissing, prometheus.GaugeValue, float64(s.Status.AtProvider.MissingKeyCount), s.Namespace, name)
 		m <- prometheus.MustNewConstMetric(descViolations, prometheus.GaugeValue, float64(s.Status.AtProvider.ViolationCount), s.Namespace, name)
 	}
 }
 
-// contractOf returns the name of the contract that a SecretCheck belongs to.
+// contractOf returns the name of the contract that a SecretCheck belongs to, or else its own name.
 func contractOf(s *v1alpha1.SecretCheck) string {
-	if name := owner.KnownAs(s); name != "" {
-		return name
-	}
-	return "SecretCheck/" + s.Name
+	return cmp.Or(owner.KnownAs(s), "SecretCheck/"+s.Name)
 }
 
 func registerMetrics(mgr ctrl.Manager, o setup.Options) error {

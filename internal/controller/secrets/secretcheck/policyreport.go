@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract"
@@ -21,19 +20,13 @@ import (
 // https://github.com/kubernetes-sigs/wg-policy-prototypes. It may not be installed.
 var policyReport = schema.GroupVersionKind{Group: "wgpolicyk8s.io", Version: "v1alpha2", Kind: "PolicyReport"}
 
-// enablePolicyReports makes the connector write PolicyReports once the API server has the kind.
-func (c *connector) enablePolicyReports(mgr ctrl.Manager) manager.Runnable {
-	return manager.RunnableFunc(func(ctx context.Context) error {
-		c.policyReports.Store(waitForKind(ctx, mgr, policyReport))
-		return nil
-	})
-}
+var policyResults = map[corev1.ConditionStatus]string{corev1.ConditionTrue: "pass", corev1.ConditionFalse: "fail", corev1.ConditionUnknown: "error"}
 
-// publish writes the conditions of a SecretCheck to its PolicyReport. Kubernetes deletes the report
-// with the SecretCheck. An error is only logged, because the contract does not depend on the report.
+// writePolicyReport copies the conditions of a SecretCheck to its PolicyReport, which Kubernetes
+// deletes with it. An error is only logged, because the contract does not depend on the report.
 //
 // More users can read PolicyReports than contracts, so the report has no names of keys.
-func (e *external) publish(ctx context.Context, mg *v1alpha1.SecretCheck) {
+func (e *external) writePolicyReport(ctx context.Context, mg *v1alpha1.SecretCheck) {
 	if !e.policyReports.Load() {
 		return
 	}
@@ -42,9 +35,9 @@ func (e *external) publish(ctx context.Context, mg *v1alpha1.SecretCheck) {
 	for _, t := range conditionTypes {
 		c := mg.GetCondition(t)
 		if t == v1alpha1.TypeWorkloadsCurrent || c.Reason == contract.ReasonNotConfigured {
-			continue
+			continue // A pending restart is not a violation, and an unused check has no result.
 		}
-		result := map[corev1.ConditionStatus]string{corev1.ConditionTrue: "pass", corev1.ConditionFalse: "fail", corev1.ConditionUnknown: "error"}[c.Status]
+		result := policyResults[c.Status]
 		count[result]++
 		results = append(results, map[string]any{
 			"source": "provider-terdut", "category": "Secrets", "policy": name, "rule": string(t), "result": result, "message": string(c.Reason),

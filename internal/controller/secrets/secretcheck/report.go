@@ -8,12 +8,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
+
+// This file is the last step of Observe: it writes a decision to the status, and sends events.
 
 // Reasons of events.
 const (
@@ -32,35 +35,36 @@ var conditionTypes = []xpv2.ConditionType{
 // change too often.
 const debounceTime = 10 * time.Second
 
-// report writes conditions, status and events. After an error the previous findings stay, with
-// Unknown conditions. If the approval is unknown too, the findings are removed.
-func (e *external) report(mg *v1alpha1.SecretCheck, v decision, approved bool, err error) {
+// report writes conditions, status and events. If gather failed, the conditions are Unknown and the
+// previous findings stay, unless it is not known whether the contract is still granted access.
+func (e *external) report(mg *v1alpha1.SecretCheck, d decision, granted bool, gatherErr error) {
 	was, before := mg.GetCondition(v1alpha1.TypeSatisfied), mg.Status.AtProvider
 	switch {
-	case err == nil:
-		mg.Status.AtProvider = e.debounce(before, v.observation(mg, e.now()))
-	case !approved:
+	case gatherErr == nil:
+		mg.Status.AtProvider = e.debounce(before, d.observation(mg, e.now()))
+	case !granted:
 		mg.Status.AtProvider = v1alpha1.SecretCheckObservation{ContractGeneration: before.ContractGeneration}
 		mg.Status.AtProvider.CheckRequest = before.CheckRequest
 	}
 
 	for _, t := range conditionTypes {
-		c := v.conditions[t]
-		setup.Mark(mg, setup.Condition(t, c.status, reasonOf(c), v.message(mg, c.reason)))
+		c := d.conditions[t]
+		setup.Mark(mg, setup.Condition(t, c.status, reasonOf(c), d.message(mg, c.reason)))
 	}
-	reason, message := reasonOf(v.satisfied), v.message(mg, v.satisfied.reason)
-	setup.Mark(mg, setup.Condition(v1alpha1.TypeSatisfied, v.satisfied.status, reason, message))
-	if v.satisfied.status == corev1.ConditionTrue {
+	reason, message := reasonOf(d.satisfied), d.message(mg, d.satisfied.reason)
+	setup.Mark(mg, setup.Condition(v1alpha1.TypeSatisfied, d.satisfied.status, reason, message))
+	if d.satisfied.status == corev1.ConditionTrue {
 		setup.Mark(mg, xpv2.Available())
 	} else {
 		setup.Mark(mg, setup.NotReady(reason, message))
 	}
 
-	changed := was.Status != v.satisfied.status || was.Reason != reason || !equality.Semantic.DeepEqual(before.Violations, mg.Status.AtProvider.Violations)
+	sameViolations := equality.Semantic.DeepEqual(before.Violations, mg.Status.AtProvider.Violations)
+	changed := was.Status != d.satisfied.status || was.Reason != reason || !sameViolations
 	switch {
-	case v.satisfied.status == corev1.ConditionTrue && was.Status != corev1.ConditionTrue:
+	case d.satisfied.status == corev1.ConditionTrue && was.Status != corev1.ConditionTrue:
 		e.recorder.Event(mg, event.Normal(eventReady, message))
-	case v.satisfied.status == corev1.ConditionFalse && changed:
+	case d.satisfied.status == corev1.ConditionFalse && changed:
 		e.recorder.Event(mg, event.Event{Type: event.TypeWarning, Reason: eventFailed, Message: message})
 	}
 }
@@ -68,52 +72,52 @@ func (e *external) report(mg *v1alpha1.SecretCheck, v decision, approved bool, e
 // reasonOf returns the reason for the API, which must not be empty.
 func reasonOf(c condition) xpv2.ConditionReason { return cmp.Or(c.reason, setup.ReasonUnknown) }
 
-// debounce returns the previous observation if nothing changed except the time of the check. If only
-// the version of the Secret changed, it delays the new observation until debounceTime has passed.
+// debounce returns the observation to store. It avoids status writes that have no new findings.
 func (e *external) debounce(before, after v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
-	masked := after.DeepCopy() // It gets the previous values of the fields that a comparison ignores.
+	// A new time of the check alone is never written.
+	masked := after.DeepCopy()
 	masked.LastCheckedTime = before.LastCheckedTime
 	if equality.Semantic.DeepEqual(before, *masked) {
 		return before
 	}
-	if before.LastCheckedTime == nil || e.now().Sub(before.LastCheckedTime.Time) >= debounceTime {
-		return after
-	}
+	// A new version of the Secret alone is written once in debounceTime.
 	masked.NextCheckTime = before.NextCheckTime
 	if masked.ObservedSecret != nil && before.ObservedSecret != nil {
 		masked.ObservedSecret.ResourceVersion = before.ObservedSecret.ResourceVersion
 		masked.ObservedSecret.DataChangedTime = before.ObservedSecret.DataChangedTime
 	}
-	if !equality.Semantic.DeepEqual(before, *masked) {
+	onlyNewVersion := equality.Semantic.DeepEqual(before, *masked)
+	writtenRecently := before.LastCheckedTime != nil && e.now().Sub(before.LastCheckedTime.Time) < debounceTime
+	if !onlyNewVersion || !writtenRecently {
 		return after
 	}
-	next := metav1.NewTime(before.LastCheckedTime.Add(debounceTime))
-	if n := after.NextCheckTime; n != nil && n.Before(&next) {
-		next = *n
+	// NextCheckTime schedules the reconcile that writes the new version.
+	before.NextCheckTime = ptr.To(metav1.NewTime(before.LastCheckedTime.Add(debounceTime)))
+	if after.NextCheckTime != nil && after.NextCheckTime.Before(before.NextCheckTime) {
+		before.NextCheckTime = after.NextCheckTime
 	}
-	before.NextCheckTime = &next
 	return before
 }
 
-// observation returns the decision for the API.
-func (v decision) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.SecretCheckObservation {
-	checked := metav1.NewTime(now.Truncate(time.Second))
+// observation converts the decision to status.atProvider.
+func (d decision) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.SecretCheckObservation {
 	o := v1alpha1.SecretCheckObservation{ContractGeneration: mg.Spec.ForProvider.ContractGeneration}
 	o.CheckRequest = mg.Spec.ForProvider.CheckRequest
-	o.LastCheckedTime = &checked
-	o.ObservedSecret = v.secret
-	o.WorkloadStatuses = v.workloads
-	if !v.next.IsZero() {
+	o.LastCheckedTime = ptr.To(metav1.NewTime(now.Truncate(time.Second)))
+	o.ObservedSecret = d.secret
+	o.WorkloadStatuses = d.workloads
+	if !d.nextChange.IsZero() {
 		// The API stores whole seconds. Round up, because nothing changes before this time.
-		next := metav1.NewTime(v.next.Add(time.Second - 1).Truncate(time.Second))
-		o.NextCheckTime = &next
+		o.NextCheckTime = ptr.To(metav1.NewTime(d.nextChange.Add(time.Second - 1).Truncate(time.Second)))
 	}
-	o.MissingKeys, o.MissingKeyCount, o.ViolationCount = v.result.Missing, int32(v.result.MissingCount), int32(v.result.ViolationCount)
-	o.Violations, o.Warnings, o.Truncated = v.result.Violations, v.result.Warnings, v.result.Truncated
-	for _, w := range v.workloads {
+	o.MissingKeys, o.MissingKeyCount = d.result.Missing, int32(d.result.MissingCount)
+	o.Violations, o.ViolationCount = d.result.Violations, int32(d.result.ViolationCount)
+	o.Warnings = d.result.Warnings
+	o.Truncated = d.result.Truncated
+	for _, w := range d.workloads {
 		o.Truncated = o.Truncated || int(w.FindingCount) > len(w.Findings) || int(w.UseCount) > len(w.Uses)
 	}
-	for _, c := range v.result.Certificates {
+	for _, c := range d.result.Certificates {
 		o.Certificates = append(o.Certificates, v1alpha1.CertificateStatus{Key: c.Key, NotAfter: metav1.NewTime(c.NotAfter)})
 	}
 	return o

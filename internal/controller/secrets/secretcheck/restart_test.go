@@ -333,7 +333,7 @@ func TestRestarts(t *testing.T) {
 			c.write("two")
 			c.reconcile()
 			c.want(0, requested)
-			c.pass(settleTime - time.Second)
+			c.pass(quietPeriod - time.Second)
 			c.want(0, requested)
 			c.stopped = true
 			c.pass(2 * restartPoll)
@@ -375,7 +375,7 @@ func TestRestarts(t *testing.T) {
 		},
 		"provider killed after the restart, before it wrote the status": func(c *cluster) {
 			c.write("two")
-			c.pass(settleTime - time.Second)
+			c.pass(quietPeriod - time.Second)
 			status := c.mg.Status.DeepCopy()
 			c.stopped = true
 			c.pass(2 * restartPoll)
@@ -397,7 +397,7 @@ func TestRestarts(t *testing.T) {
 		},
 		"refresh during a rollout": func(c *cluster) {
 			c.write("two")
-			c.pass(3 * settleTime)
+			c.pass(3 * quietPeriod)
 			refresh(c)
 			c.pass(5 * time.Minute)
 			c.want(1, current)
@@ -593,7 +593,7 @@ func TestRestarts(t *testing.T) {
 		},
 		"the approval is revoked while the restart waits": func(c *cluster) {
 			c.write("two")
-			c.pass(settleTime - time.Second)
+			c.pass(quietPeriod - time.Second)
 			c.want(0, requested)
 			c.change(approve(""))
 			c.pass(time.Minute)
@@ -768,7 +768,7 @@ func TestRefusedRestart(t *testing.T) {
 	}
 	s, err := c.secrets.Object(t.Context(), types.NamespacedName{Namespace: namespace, Name: "orders-db"})
 	c.must(err)
-	c.decision.version = connect.Version(s)
+	c.decision.secretVersion = connect.Version(s)
 	if _, err := c.Update(t.Context(), c.mg); err == nil {
 		t.Error("the error of the first workload is lost")
 	}
@@ -782,7 +782,7 @@ func TestRefusedRestart(t *testing.T) {
 func TestRestartOfChangedSecret(t *testing.T) {
 	c := newCluster(t, approvedDeployment())
 	c.write("two")
-	c.pass(settleTime - time.Second)
+	c.pass(quietPeriod - time.Second)
 	c.at = c.at.Add(time.Second)
 	e := &external{connector: c.connector}
 	if o, err := e.Observe(t.Context(), c.mg); err != nil || o.ResourceUpToDate {

@@ -1,8 +1,6 @@
 package secretcheck
 
 import (
-	"cmp"
-
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -48,16 +46,19 @@ func podControllerOf(o client.Object) podController {
 				state = rolloutFailed
 			}
 		}
-		return podController{&w.Spec.Template, w.Spec.Selector, !w.Spec.Paused && isRolling(w.Spec.Strategy.Type), state}
+		rolling := !w.Spec.Paused && isRolling(w.Spec.Strategy.Type)
+		return podController{template: &w.Spec.Template, selector: w.Spec.Selector, rollingUpdate: rolling, state: state}
 	case *appsv1.StatefulSet:
 		s, replicas, strategy := w.Status, ptr.Deref(w.Spec.Replicas, 1), w.Spec.UpdateStrategy
-		replacing := s.ObservedGeneration < w.Generation || s.UpdateRevision != s.CurrentRevision && s.UpdatedReplicas < replicas
+		replacing := s.ObservedGeneration < w.Generation || (s.UpdateRevision != s.CurrentRevision && s.UpdatedReplicas < replicas)
 		partitioned := strategy.RollingUpdate != nil && ptr.Deref(strategy.RollingUpdate.Partition, 0) > 0
-		return podController{&w.Spec.Template, w.Spec.Selector, !partitioned && isRolling(strategy.Type), stateOf(replacing, s.ReadyReplicas < replicas)}
+		state := stateOf(replacing, s.ReadyReplicas < replicas)
+		return podController{template: &w.Spec.Template, selector: w.Spec.Selector, rollingUpdate: !partitioned && isRolling(strategy.Type), state: state}
 	case *appsv1.DaemonSet:
 		s, replicas := w.Status, w.Status.DesiredNumberScheduled
 		replacing := s.ObservedGeneration < w.Generation || s.UpdatedNumberScheduled < replicas
-		return podController{&w.Spec.Template, w.Spec.Selector, isRolling(w.Spec.UpdateStrategy.Type), stateOf(replacing, s.NumberAvailable < replicas)}
+		state := stateOf(replacing, s.NumberAvailable < replicas)
+		return podController{template: &w.Spec.Template, selector: w.Spec.Selector, rollingUpdate: isRolling(w.Spec.UpdateStrategy.Type), state: state}
 	case *batchv1.Job:
 		return podController{template: &w.Spec.Template}
 	case *batchv1.CronJob:
@@ -76,16 +77,4 @@ func stateOf(replacing, unavailable bool) rollout {
 		return rolloutUnavailable
 	}
 	return rolloutCompleted
-}
-
-// controls reports whether a Pod belongs to a workload. The selector of a workload can also match
-// other Pods, for example those of a Job.
-func controls(o client.Object, p *corev1.Pod) bool {
-	ref := metav1.GetControllerOf(p)
-	if _, ok := o.(*appsv1.Deployment); ok && ref != nil {
-		// The provider cannot read ReplicaSets, but their names have a fixed format.
-		hash := cmp.Or(p.Labels[argoTemplateHash], p.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
-		return ref.Kind == "ReplicaSet" && ref.Name == o.GetName()+"-"+hash
-	}
-	return ref != nil && ref.UID == o.GetUID()
 }

@@ -1,5 +1,6 @@
-// Package secretcheck reconciles SecretChecks. A SecretCheck reports whether a Secret satisfies a
-// contract, whether its ExternalSecret delivers it, and whether workloads consume it.
+// Package secretcheck reconciles SecretChecks. A SecretCheck has the rules of a SecretContract, "the
+// contract". It reports whether a Secret satisfies them, whether an ExternalSecret delivers the
+// Secret, and whether workloads consume it.
 //
 // There is no external resource: Observe evaluates the contract and writes status, events and
 // metrics. An evaluation has three steps. gather reads the objects, decide returns a decision
@@ -26,17 +27,23 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/contract"
+	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// retryUnknown is the poll interval while a condition is Unknown because an object cannot be read.
-const retryUnknown = 15 * time.Second
+const (
+	// retryUnknown is the poll interval while a condition is Unknown because an object cannot be read.
+	retryUnknown = 15 * time.Second
+	// restartPoll is the minimum poll interval while a workload waits for a restart or a rollout.
+	restartPoll = 5 * time.Second
+)
 
 // Setup starts the controller of SecretChecks.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
@@ -50,22 +57,21 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 		Connector: c,
 		Reconciler: []managed.ReconcilerOption{
 			// There is nothing to clean up.
-			managed.WithFinalizer(noFinalizer),
+			managed.WithFinalizer(resource.NewNopFinalizer()),
 			managed.WithPollIntervalHook(pollInterval(time.Now)),
 		},
 	}
 	if err := registerMetrics(mgr, o); err != nil {
 		return err
 	}
-	if err := mgr.Add(c.enablePolicyReports(mgr)); err != nil {
+	enablePolicyReports := func(ctx context.Context) error {
+		c.policyReports.Store(waitForKind(ctx, mgr, policyReport))
+		return nil
+	}
+	if err := mgr.Add(manager.RunnableFunc(enablePolicyReports)); err != nil {
 		return err
 	}
-	return setup.Managed(mgr, o, k, setup.WatchSecrets(checksOf(kube, bySecret)), func(b *builder.Builder) { c.watch(mgr, b) })
-}
-
-var noFinalizer = resource.FinalizerFns{
-	AddFinalizerFn:    func(context.Context, resource.Object) error { return nil },
-	RemoveFinalizerFn: func(context.Context, resource.Object) error { return nil },
+	return setup.Managed(mgr, o, k, setup.WatchSecrets(checksOf(kube, byName(index.SecretCheckBySecret))), func(b *builder.Builder) { c.watch(mgr, b) })
 }
 
 // pollInterval returns a hook that polls a SecretCheck earlier if its decision can change earlier,
@@ -82,8 +88,9 @@ func pollInterval(now func() time.Time) managed.PollIntervalHook {
 			next = min(next, retryUnknown)
 		}
 		if t := c.Status.AtProvider.LastCheckedTime; t != nil && restarting(c) {
-			// A status that has not changed for a long time is polled less often.
-			next = min(next, max(now().Sub(t.Time)/10, restartPoll))
+			// No watch reports the progress of a restart, so poll: less often the longer it takes.
+			unchangedFor := now().Sub(t.Time)
+			next = min(next, max(unchangedFor/10, restartPoll))
 		}
 		if t := c.Status.AtProvider.NextCheckTime; t != nil {
 			next = min(next, max(t.Sub(now()), time.Second))
@@ -137,7 +144,7 @@ func (c *connector) Connect(context.Context, *v1alpha1.SecretCheck) (managed.Typ
 type external struct {
 	*connector
 
-	// decision is that of Observe, for Update.
+	// decision is set by Observe. Update applies its restarts and injections.
 	decision decision
 }
 
@@ -151,15 +158,16 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.SecretCheck) (manag
 	start := time.Now()
 	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters, e.versions)
 	f, err := e.gather(ctx, mg, spec)
-	v := undecided(spec, unknown(contract.ReasonNone), contract.ReasonNone)
-	if err == nil {
-		v = decide(spec, f, e.now())
+	if err != nil {
+		e.decision = undecided(spec, contract.ReasonNone)
+	} else {
+		e.decision = decide(spec, f, e.now())
 	}
-	e.decision = v
-	e.report(mg, v, f.approved, err)
-	e.publish(ctx, mg)
-	measure(v, err, time.Since(start))
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: len(v.restarts)+len(v.injections) == 0}, err
+	e.report(mg, e.decision, f.granted, err)
+	e.writePolicyReport(ctx, mg)
+	measure(e.decision, err, time.Since(start))
+	upToDate := len(e.decision.restarts) == 0 && len(e.decision.injections) == 0
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: upToDate}, err
 }
 
 func (e *external) Create(context.Context, *v1alpha1.SecretCheck) (managed.ExternalCreation, error) {

@@ -24,15 +24,12 @@ import (
 // apiRetry is the interval of checks whether an optional kind exists.
 const apiRetry = 15 * time.Second
 
-// A selector returns the index fields of the SecretChecks that refer to an object.
+// A selector returns the field of the cache's index, and its value, that finds the SecretChecks that
+// refer to an object.
 type selector func(o client.Object) client.MatchingFields
 
-func bySecret(o client.Object) client.MatchingFields {
-	return client.MatchingFields{index.SecretCheckBySecret: o.GetName()}
-}
-
-func byExternalSecret(o client.Object) client.MatchingFields {
-	return client.MatchingFields{index.SecretCheckByExternalSecret: o.GetName()}
+func byName(field string) selector {
+	return func(o client.Object) client.MatchingFields { return client.MatchingFields{field: o.GetName()} }
 }
 
 func byGrant(o client.Object) client.MatchingFields {
@@ -82,8 +79,9 @@ func (c *connector) watch(mgr ctrl.Manager, b *builder.Builder) {
 	}
 	// If another ExternalSecret writes the same Secret, the watch for Secrets notices it.
 	for _, v := range c.versions {
-		b.WatchesRawSource(whenServed(mgr, schema.FromAPIVersionAndKind(v, kindExternalSecret), enqueue(byExternalSecret)))
+		b.WatchesRawSource(whenServed(mgr, schema.FromAPIVersionAndKind(v, kindExternalSecret), enqueue(byName(index.SecretCheckByExternalSecret))))
 	}
+	// SecretChecks have no finalizer, so this watch frees the memory of deleted ones.
 	b.Watches(&v1alpha1.SecretCheck{}, handler.Funcs{
 		DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			c.changes.forget(e.Object.GetUID())

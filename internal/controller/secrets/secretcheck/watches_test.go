@@ -36,7 +36,7 @@ func TestChecksOf(t *testing.T) {
 
 	changed := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "source"}}
 	want := []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: "ours"}}}
-	if diff := cmp.Diff(want, checksOf(kube, byExternalSecret)(t.Context(), changed)); diff != "" {
+	if diff := cmp.Diff(want, checksOf(kube, byName(index.SecretCheckByExternalSecret))(t.Context(), changed)); diff != "" {
 		t.Errorf("checksOf(...): -want, +got:\n%s", diff)
 	}
 }

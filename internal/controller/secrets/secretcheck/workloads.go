@@ -37,11 +37,13 @@ func checkWorkload(spec contract.Spec, w workload, secret *corev1.Secret) (v1alp
 		IncludeInitContainers: w.IncludeInitContainers, Consumption: w.Consumption,
 	}
 	if secret != nil {
-		target.DataKeys = slices.AppendSeq([]string{}, maps.Keys(secret.Data))
+		target.DataKeys = slices.AppendSeq([]string{}, maps.Keys(secret.Data)) // Nil would mean unknown.
 	}
-	s, uses := consume.Check(w.template, target), consume.Uses(&w.template.Spec, target)
+	s := consume.Check(w.template, target)
 	s.Findings = s.Findings[:min(len(s.Findings), maxWorkloadFindings)]
-	// Uses with possible mistakes are first, because the list is limited.
+
+	uses := consume.Uses(&w.template.Spec, target)
+	// The status lists only some references to the Secret, so those with mistakes are first.
 	rank := func(u consume.Use) int { return min(len(u.Reasons), 1) } // 1 with mistakes, 0 without.
 	slices.SortStableFunc(uses, func(a, b consume.Use) int { return cmp.Compare(rank(b), rank(a)) })
 	s.Uses, s.UseCount = uses[:min(len(uses), maxWorkloadFindings)], int32(len(uses))
@@ -63,7 +65,7 @@ func unreadableWorkload(err error) condition {
 	case denied(err):
 		return unknown(contract.ReasonWorkloadAccessDenied)
 	case notServed(err):
-		return outcome(contract.ReasonWorkloadNotFound)
+		return failed(contract.ReasonWorkloadNotFound)
 	}
 	return unknown(contract.ReasonWorkloadReadFailed)
 }

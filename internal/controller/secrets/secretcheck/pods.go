@@ -1,0 +1,97 @@
+package secretcheck
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/contract/consume"
+)
+
+// This file finds the Pods of a workload that run with old values of a Secret, and so need a restart.
+
+// The kubelet caches Secrets. For this long after a change, it can still start a container of an
+// existing Pod with the previous environment variables, or with the previous files.
+const (
+	envUpdateTime  = 5 * time.Second
+	fileUpdateTime = 2 * time.Minute
+)
+
+// listPods returns the Pods that a workload controls. Its selector can also match other Pods, for
+// example those of a Job.
+func (e *external) listPods(ctx context.Context, w workload) ([]corev1.Pod, error) {
+	if w.err != nil || w.selector == nil {
+		return nil, nil
+	}
+	selector, err := metav1.LabelSelectorAsSelector(w.selector)
+	if err != nil {
+		return nil, err
+	}
+	l := &corev1.PodList{}
+	err = e.live.List(ctx, l, client.InNamespace(w.object.GetNamespace()), client.MatchingLabelsSelector{Selector: selector})
+	return slices.DeleteFunc(l.Items, func(p corev1.Pod) bool { return !controls(w.object, &p) }), err
+}
+
+func controls(workload client.Object, p *corev1.Pod) bool {
+	ref := metav1.GetControllerOf(p)
+	if _, ok := workload.(*appsv1.Deployment); ok && ref != nil {
+		// The provider cannot read ReplicaSets, but their names have a fixed format.
+		hash := cmp.Or(p.Labels[argoTemplateHash], p.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
+		return ref.Kind == "ReplicaSet" && ref.Name == workload.GetName()+"-"+hash
+	}
+	return ref != nil && ref.UID == workload.GetUID()
+}
+
+// hasOldValues reports whether a container of a Pod can have read the Secret before its data last
+// changed, and does not read it again.
+func (w workload) hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
+	if p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
+		return false
+	}
+	// The kubelet has no previous data for a Secret that never changed, or for a new Pod.
+	canBeCached := !changedAt.Equal(&s.CreationTimestamp) && p.CreationTimestamp.Before(&changedAt)
+	reloadsFiles := w.lists(v1alpha1.AnnotationReloadsSecrets, s.Name)
+	states := map[string]corev1.ContainerState{}
+	for _, status := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		states[status.Name] = status.State
+	}
+	for i, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
+		runsOnce := i < len(p.Spec.InitContainers) && ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+		var started metav1.Time
+		switch state := states[c.Name]; {
+		case state.Running != nil:
+			started = state.Running.StartedAt
+		case runsOnce && state.Terminated != nil && state.Terminated.ExitCode == 0:
+			// A finished init container can have passed the values on, such as in a configuration file.
+			started = state.Terminated.StartedAt
+		default:
+			continue // It reads the current data when it starts.
+		}
+		for _, use := range consume.ContainerUses(&p.Spec, c, consume.Target{Secret: s.Name}) {
+			oldUntil := changedAt.Time
+			if canBeCached {
+				oldUntil = oldUntil.Add(updateTime(use.Form))
+			}
+			readsOnlyAtStart := use.NeedsRestart || runsOnce || !reloadsFiles
+			if readsOnlyAtStart && !started.After(oldUntil) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func updateTime(form string) time.Duration {
+	if form == consume.FormEnv || form == consume.FormEnvFrom {
+		return envUpdateTime
+	}
+	return fileUpdateTime
+}
