@@ -3,13 +3,11 @@ package controller
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
@@ -37,45 +35,37 @@ import (
 
 // Setup starts each controller when the API server serves all kinds that it reads.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
+	if o.Gate == nil {
+		return register(mgr, o)
+	}
+	// The gate, which waits for the kinds, runs only on the leader. A runnable does too, so other
+	// replicas do not report that they wait for kinds.
+	return mgr.Add(manager.RunnableFunc(func(context.Context) error { return register(mgr, o) }))
+}
+
+func register(mgr ctrl.Manager, o setup.Options) error {
+	// Several controllers read the same kind, but the cache accepts its indexes only once.
 	indexOnce := map[schema.GroupVersionKind]func() error{}
 	for _, c := range controllers() {
 		for _, k := range c.kinds {
-			indexOnce[k] = sync.OnceValue(func() error { return addIndexes(mgr, k) })
+			indexOnce[k] = sync.OnceValue(func() error { return index.Add(mgr, k) })
 		}
 	}
-	start := func(context.Context) error {
-		for _, c := range controllers() {
-			err := setup.Gated(o, c.name, func() error {
-				if err := setup.WaitUntilServed(context.Background(), mgr.GetRESTMapper(), c.kinds...); err != nil {
-					return err
-				}
-				for _, k := range c.kinds {
-					if err := indexOnce[k](); err != nil {
-						return err
-					}
-				}
-				return c.setup(mgr, o)
-			}, c.kinds...)
-			if err != nil {
+	for _, c := range controllers() {
+		start := func() error {
+			if err := setup.WaitUntilServed(context.Background(), mgr.GetRESTMapper(), c.kinds...); err != nil {
 				return err
 			}
+			for _, k := range c.kinds {
+				if err := indexOnce[k](); err != nil {
+					return err
+				}
+			}
+			return c.setup(mgr, o)
 		}
-		return nil
-	}
-	if o.Gate == nil {
-		return start(context.Background())
-	}
-	// The gate opens only on the leader. A standby must not report that it waits for kinds.
-	return mgr.Add(manager.RunnableFunc(start))
-}
-
-func addIndexes(mgr ctrl.Manager, k schema.GroupVersionKind) error {
-	o, err := mgr.GetScheme().New(k)
-	if err != nil {
-		return fmt.Errorf("cannot index %s: %w", k.GroupKind(), err)
-	}
-	if o, ok := o.(client.Object); ok {
-		return index.Add(mgr, o)
+		if err := setup.Gated(o, c.name, start, c.kinds...); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -91,43 +81,45 @@ type registration struct {
 
 // controllers returns all controllers of the provider.
 func controllers() []registration {
-	pgDatabase, pgLogin, baoSecret := postgresqlv1alpha1.PGDatabaseGroupVersionKind, postgresqlv1alpha1.PGLoginGroupVersionKind,
-		openbaov1alpha1.BaoSecretGroupVersionKind
-	policy, kubernetesAuthRole, appRole := accessv1alpha1.Policy_GroupVersionKind, accessv1alpha1.KubernetesAuthRole_GroupVersionKind,
-		accessv1alpha1.AppRole_GroupVersionKind
-	bootstraps, teams := oncallv1alpha1.BootstrapGroupVersionKind, oncallv1alpha1.TeamGroupVersionKind
-	children := []schema.GroupVersionKind{
-		oncallv1alpha1.EscalationPolicyGroupVersionKind, oncallv1alpha1.DeadmanSwitchGroupVersionKind, oncallv1alpha1.IntegrationGroupVersionKind,
-	}
-	postgres, bao := configs(postgresqlv1alpha1.SchemeGroupVersion), configs(openbaov1alpha1.SchemeGroupVersion)
-	onCall := configs(oncallv1alpha1.SchemeGroupVersion)
-	with := func(configs []schema.GroupVersionKind, kinds ...schema.GroupVersionKind) []schema.GroupVersionKind {
-		return slices.Concat(kinds, configs)
-	}
+	var (
+		baoSecret  = openbaov1alpha1.BaoSecretGroupVersionKind
+		policy     = accessv1alpha1.Policy_GroupVersionKind
+		authRole   = accessv1alpha1.KubernetesAuthRole_GroupVersionKind
+		appRole    = accessv1alpha1.AppRole_GroupVersionKind
+		pgDatabase = postgresqlv1alpha1.PGDatabaseGroupVersionKind
+		pgLogin    = postgresqlv1alpha1.PGLoginGroupVersionKind
+
+		bootstraps   = oncallv1alpha1.BootstrapGroupVersionKind
+		teams        = oncallv1alpha1.TeamGroupVersionKind
+		escalations  = oncallv1alpha1.EscalationPolicyGroupVersionKind
+		switches     = oncallv1alpha1.DeadmanSwitchGroupVersionKind
+		integrations = oncallv1alpha1.IntegrationGroupVersionKind
+	)
+	bao, postgres, onCall := openbaov1alpha1.SchemeGroupVersion, postgresqlv1alpha1.SchemeGroupVersion, oncallv1alpha1.SchemeGroupVersion
 	return []registration{
 		// The controllers of provider configs count the managed resources that use them.
-		{"openbao provider configs", with(bao, baoSecret, policy, kubernetesAuthRole, appRole), openbao.SetupConfigs},
-		{"postgresql provider configs", with(postgres, pgDatabase, pgLogin), postgresql.SetupConfigs},
-		{"oncall provider configs", with(onCall, teams, bootstraps), oncall.SetupConfigs},
+		{"openbao provider configs", withConfigs(bao, baoSecret, policy, authRole, appRole), openbao.SetupConfigs},
+		{"postgresql provider configs", withConfigs(postgres, pgDatabase, pgLogin), postgresql.SetupConfigs},
+		{"oncall provider configs", withConfigs(onCall, teams, bootstraps), oncall.SetupConfigs},
 
-		{"BaoSecret", with(bao, baoSecret, pgDatabase, pgLogin), baosecret.Setup},
-		{"Policy", with(bao, policy, baoSecret), access.SetupPolicies},
-		{"KubernetesAuthRole", with(bao, kubernetesAuthRole, baoSecret), access.SetupKubernetesAuthRoles},
-		{"AppRole", with(bao, appRole, baoSecret), access.SetupAppRoles},
-		{"PGDatabase", with(slices.Concat(postgres, bao), pgDatabase, pgLogin, baoSecret), pgdatabase.Setup},
-		{"PGLogin", with(slices.Concat(postgres, bao), pgLogin, pgDatabase, baoSecret), pglogin.Setup},
+		{"BaoSecret", withConfigs(bao, baoSecret, pgDatabase, pgLogin), baosecret.Setup},
+		{"Policy", withConfigs(bao, policy, baoSecret), access.Setup(&accessv1alpha1.Policy{}, &accessv1alpha1.PolicyList{})},
+		{"KubernetesAuthRole", withConfigs(bao, authRole, baoSecret), access.Setup(&accessv1alpha1.KubernetesAuthRole{}, &accessv1alpha1.KubernetesAuthRoleList{})},
+		{"AppRole", withConfigs(bao, appRole, baoSecret), access.Setup(&accessv1alpha1.AppRole{}, &accessv1alpha1.AppRoleList{})},
+		{"PGDatabase", slices.Concat(withConfigs(postgres, pgDatabase, pgLogin), withConfigs(bao, baoSecret)), pgdatabase.Setup},
+		{"PGLogin", slices.Concat(withConfigs(postgres, pgLogin, pgDatabase), withConfigs(bao, baoSecret)), pglogin.Setup},
 
-		{"Bootstrap", with(onCall, bootstraps, teams), bootstrap.Setup},
-		{"Team", with(onCall, append(children, teams, bootstraps)...), team.Setup},
-		{"EscalationPolicy", with(onCall, oncallv1alpha1.EscalationPolicyGroupVersionKind, teams, bootstraps), escalationpolicy.Setup},
-		{"DeadmanSwitch", with(onCall, oncallv1alpha1.DeadmanSwitchGroupVersionKind, teams, bootstraps), deadmanswitch.Setup},
-		{"Integration", with(onCall, oncallv1alpha1.IntegrationGroupVersionKind, teams, bootstraps), integration.Setup},
+		{"Bootstrap", withConfigs(onCall, bootstraps, teams), bootstrap.Setup},
+		{"Team", withConfigs(onCall, escalations, switches, integrations, teams, bootstraps), team.Setup},
+		{"EscalationPolicy", withConfigs(onCall, escalations, teams, bootstraps), escalationpolicy.Setup},
+		{"DeadmanSwitch", withConfigs(onCall, switches, teams, bootstraps), deadmanswitch.Setup},
+		{"Integration", withConfigs(onCall, integrations, teams, bootstraps), integration.Setup},
 
 		{"SecretCheck", []schema.GroupVersionKind{secretsv1alpha1.SecretCheckGroupVersionKind, secretsv1alpha1.SecretAccessGrantGroupVersionKind}, secretcheck.Setup},
 	}
 }
 
-// configs returns the kinds of provider configs and usages of a group.
-func configs(gv schema.GroupVersion) []schema.GroupVersionKind {
-	return []schema.GroupVersionKind{gv.WithKind(connect.KindProviderConfig), gv.WithKind(connect.KindClusterProviderConfig), gv.WithKind("ProviderConfigUsage")}
+// withConfigs returns the kinds, and the kinds of the provider configs and usages of an API group.
+func withConfigs(gv schema.GroupVersion, kinds ...schema.GroupVersionKind) []schema.GroupVersionKind {
+	return append(kinds, gv.WithKind(connect.KindProviderConfig), gv.WithKind(connect.KindClusterProviderConfig), gv.WithKind("ProviderConfigUsage"))
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
-// ChildByTeam finds EscalationPolicies, DeadmanSwitches and Integrations by the name of their Team.
-// Those with a teamSelector are found under AnyTeam.
+// ChildByTeam finds the children of a Team by its name. Children are EscalationPolicies,
+// DeadmanSwitches and Integrations. Those that select their Team by labels are found under AnyTeam.
 const ChildByTeam = "spec.forProvider.team"
 
 // AnyTeam is the index key of objects with a teamSelector. No Team can have this name.
@@ -26,8 +26,9 @@ func TeamNameOf(o client.Object) []string {
 	return []string{AnyTeam}
 }
 
-// TeamParametersOf returns the reference to the Team of an object. It returns false for other
-// kinds. A reference to a TerdutTeam becomes a selector, because its Team has a generated name.
+// TeamParametersOf returns the reference to the Team of a child. It returns false for other
+// kinds. A reference to a TerdutTeam becomes a selector: that composite resource composes a Team with
+// a generated name, and labels it.
 func TeamParametersOf(o client.Object) (v1alpha1.TeamParameters, bool) {
 	var p v1alpha1.TeamParameters
 	switch o := o.(type) {

@@ -1,4 +1,5 @@
-// Package index defines the field indexes of the cache.
+// Package index defines the field indexes of the cache. When an object changes, a watch uses them
+// to find the objects that refer to it. Each constant is the name of an index, and describes its keys.
 package index
 
 import (
@@ -6,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -63,12 +65,16 @@ const (
 // does not need the group.
 func WorkloadKey(kind, name string) string { return kind + "/" + name }
 
-// Add adds the indexes of an object's kind, if it has any. It is called once for each kind, before
-// the cache watches that kind.
-func Add(mgr ctrl.Manager, o client.Object) error {
+// Add adds the indexes of a kind, if it has any. Call it once, before the cache watches that kind.
+func Add(mgr ctrl.Manager, kind schema.GroupVersionKind) error {
+	empty, err := mgr.GetScheme().New(kind)
+	if err != nil {
+		return fmt.Errorf("cannot index %s: %w", kind.GroupKind(), err)
+	}
+	o, _ := empty.(client.Object) // Other types have no indexes.
 	for field, f := range Of(o) {
 		if err := mgr.GetFieldIndexer().IndexField(context.Background(), o, field, f); err != nil {
-			return fmt.Errorf("cannot index %T by %s: %w", o, field, err)
+			return fmt.Errorf("cannot index %s by %s: %w", kind.GroupKind(), field, err)
 		}
 	}
 	return nil

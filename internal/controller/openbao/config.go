@@ -10,8 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-
 	accessv1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/access/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
@@ -24,7 +22,7 @@ func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
 	return setup.ProviderConfigs(mgr, o, ConfigGroup(o))
 }
 
-// ConfigGroup describes ProviderConfig and ClusterProviderConfig.
+// ConfigGroup returns what the generic controller of provider configs must know about OpenBao.
 func ConfigGroup(o setup.Options) setup.ConfigGroup {
 	return setup.ConfigGroup{
 		GroupVersion: v1alpha1.SchemeGroupVersion,
@@ -50,34 +48,27 @@ func probe(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig
 	}
 	status.ObservedGeneration = pc.GetGeneration()
 
-	server, reason, err := check(ctx, bao, pc)
-	status.Server = server
-	message := ""
+	var err error
+	status.Server, err = check(ctx, bao, pc)
 	if err != nil {
-		message = err.Error()
+		return setup.SetProbeResult(pc, baosecret.ReasonOf(err), err.Error())
 	}
-	return setup.SetProbeResult(pc, reason, message)
+	return setup.SetProbeResult(pc, v1alpha1.ReasonProbed, "")
 }
 
-func check(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig) (v1alpha1.ServerObservation, xpv2.ConditionReason, error) {
-	var server v1alpha1.ServerObservation
-	c := connect.OpenBaoConfigOf(pc)
-	cl, err := bao.Client(ctx, c)
+// check reads the health of the server, and logs in.
+func check(ctx context.Context, bao *connect.OpenBao, pc resource.ProviderConfig) (v1alpha1.ServerObservation, error) {
+	cl, err := bao.Client(ctx, connect.OpenBaoConfigOf(pc))
 	if err != nil {
-		return server, baosecret.ReasonOf(err), err
+		return v1alpha1.ServerObservation{}, err
 	}
 	h, err := cl.Health(ctx)
 	if err != nil {
-		return server, baosecret.ReasonOf(err), err
+		return v1alpha1.ServerObservation{}, err
 	}
-	server = v1alpha1.ServerObservation{ServerVersion: h.Version, TLS: h.TLS}
+	server := v1alpha1.ServerObservation{ServerVersion: h.Version, TLS: h.TLS}
 	if h.Sealed || !h.Initialized {
-		return server, v1alpha1.ReasonSealed, errSealed
+		return server, connect.WithReason(errors.New("the server is sealed or not initialised: unseal it"), v1alpha1.ReasonSealed)
 	}
-	if err := cl.LookupToken(ctx); err != nil {
-		return server, baosecret.ReasonOf(err), err
-	}
-	return server, v1alpha1.ReasonProbed, nil
+	return server, cl.LookupToken(ctx)
 }
-
-var errSealed = errors.New("the server is sealed or not initialised: unseal it")

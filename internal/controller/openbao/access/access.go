@@ -6,6 +6,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -38,19 +39,9 @@ type Object interface {
 	resource.Terraformed
 }
 
-// SetupPolicies starts the controller of Policies.
-func SetupPolicies(mgr ctrl.Manager, o setup.Options) error {
-	return setupKind(mgr, o, &accessv1alpha1.Policy{}, &accessv1alpha1.PolicyList{})
-}
-
-// SetupKubernetesAuthRoles starts the controller of KubernetesAuthRoles.
-func SetupKubernetesAuthRoles(mgr ctrl.Manager, o setup.Options) error {
-	return setupKind(mgr, o, &accessv1alpha1.KubernetesAuthRole{}, &accessv1alpha1.KubernetesAuthRoleList{})
-}
-
-// SetupAppRoles starts the controller of AppRoles.
-func SetupAppRoles(mgr ctrl.Manager, o setup.Options) error {
-	return setupKind(mgr, o, &accessv1alpha1.AppRole{}, &accessv1alpha1.AppRoleList{})
+// Setup returns the function that starts the controller of a kind, given an empty object and list.
+func Setup[T Object](object T, list xpresource.ManagedList) func(ctrl.Manager, setup.Options) error {
+	return func(mgr ctrl.Manager, o setup.Options) error { return setupKind(mgr, o, object, list) }
 }
 
 // provider returns the configuration of upjet.
@@ -99,10 +90,6 @@ type connector[T Object] struct {
 // checks whether owners exist.
 func NewConnector[T Object](o setup.Options, r *upjetconfig.Resource, kube client.Client, live client.Reader,
 	e event.Recorder) managed.TypedExternalConnector[T] {
-	log := o.Logger
-	if log == nil {
-		log = logging.NewNopLogger()
-	}
 	return &connector[T]{
 		bao:          o.OpenBao,
 		kube:         kube,
@@ -111,7 +98,7 @@ func NewConnector[T Object](o setup.Options, r *upjetconfig.Resource, kube clien
 		recorder:     e,
 		resource:     r,
 		policies:     o.Features == nil || o.Features.Enabled(feature.EnableBetaManagementPolicies),
-		log:          log,
+		log:          cmp.Or(o.Logger, logging.NewNopLogger()),
 	}
 }
 
@@ -120,12 +107,11 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 	if err != nil {
 		return nil, err
 	}
-	// The mark is stored in the policy or role. It names the owner and this managed resource (holder).
-	api := &ownedAPI{API: bao, server: cfg.Server, mark: mark{controlPlane: c.controlPlane, holder: string(mg.GetUID())}}
+	// ownedAPI stores a mark of ownership in the policy or role, and checks it before each change.
+	api := &ownedAPI{API: bao, server: cfg.Server, mark: mark{controlPlane: c.controlPlane, managedUID: string(mg.GetUID())}}
 	switch {
 	case meta.WasDeleted(mg):
-		// The owning composite may be gone. The managed resource's UID is enough to prove
-		// ownership.
+		// The owning composite may be gone. The managed resource's UID is enough to prove ownership.
 		api.mode = modeDelete
 	case setup.OnlyObserves(mg):
 		api.mode = modeObserve
@@ -137,11 +123,10 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		api.mode = modeManage
 		api.mark.ownerUID, api.mark.namespace, api.mark.name = string(id.UID), id.Namespace, id.Name
 	}
-	var renameErr error
-	if err := c.setExternalName(ctx, mg, api); connect.ReasonOf(err, "") == v1alpha1.ReasonExternalNameChanged {
-		renameErr = err // Observe reports this in a condition, because a retry cannot help.
-	} else if err != nil {
-		return nil, err
+	// Observe reports a changed external name in a condition, because a retry cannot help.
+	renameErr := c.setExternalName(ctx, mg, api)
+	if renameErr != nil && connect.ReasonOf(renameErr, "") != v1alpha1.ReasonExternalNameChanged {
+		return nil, renameErr
 	}
 
 	setupFn := func(context.Context, client.Client, xpresource.Managed) (upjetterraform.Setup, error) {

@@ -16,7 +16,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// external wraps the external client of upjet for one reconcile.
+// external wraps the external client of upjet for one reconcile. upjet calls OpenBao through api,
+// which checks ownership. external adds the condition Ready, and gives errors a reason.
 type external[T Object] struct {
 	*connector[T]
 
@@ -30,26 +31,31 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	if meta.WasDeleted(mg) {
 		return e.observeDeleted(ctx, mg)
 	}
-	o, err := managed.ExternalObservation{}, e.renameErr
-	if err == nil {
-		o, err = e.observe(ctx, mg)
+	if e.renameErr != nil {
+		return e.waitForUser(mg, e.renameErr), nil
 	}
-	switch r := connect.ReasonOf(err, ""); {
-	case r == v1alpha1.ReasonConflict || r == v1alpha1.ReasonExternalNameChanged:
-		// Only a user can resolve this, so it is not retried with a backoff.
-		setup.Report(mg, e.recorder, setup.NotReady(r, err.Error()))
-		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
+	o, err := e.observe(ctx, mg)
+	switch {
+	case connect.ReasonOf(err, "") == v1alpha1.ReasonConflict:
+		return e.waitForUser(mg, err), nil
 	case err != nil:
 		return o, err
 	case !o.ResourceExists:
 		setup.Mark(mg, xpv2.Creating())
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
 	}
-	o.ResourceUpToDate = o.ResourceUpToDate && !e.api.outdated // upjet does not see an outdated ownership mark.
-	if o.ResourceUpToDate || !managed.NewManagementPoliciesResolver(e.policies, mg.GetManagementPolicies()).ShouldUpdate() {
+	o.ResourceUpToDate = o.ResourceUpToDate && !e.api.markOutdated // An update also writes the mark of ownership.
+	canUpdate := managed.NewManagementPoliciesResolver(e.policies, mg.GetManagementPolicies()).ShouldUpdate()
+	if o.ResourceUpToDate || !canUpdate {
 		setup.Mark(mg, xpv2.Available())
 	}
 	return o, nil
+}
+
+// waitForUser reports a problem that no retry can fix. The result makes the reconciler do nothing.
+func (e *external[T]) waitForUser(mg T, err error) managed.ExternalObservation {
+	setup.Report(mg, e.recorder, setup.NotReady(connect.ReasonOf(err, ""), err.Error()))
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}
 }
 
 // observe calls upjet and restores the Ready condition, which upjet sets without the generation.
@@ -59,7 +65,7 @@ func (e *external[T]) observe(ctx context.Context, mg T) (managed.ExternalObserv
 	if wasSet := ready.Status != corev1.ConditionUnknown || ready.Reason != ""; wasSet {
 		mg.SetConditions(ready)
 	}
-	o.ResourceLateInitialized = false
+	o.ResourceLateInitialized = false // Values that the server chooses never go into the spec.
 	return o, e.cause(err)
 }
 
@@ -105,10 +111,10 @@ func neverCreated(mg Object) bool {
 	return mg.GetID() == "" && meta.GetExternalCreatePending(mg).IsZero() && noResult
 }
 
-// cause returns the error of the server that caused an error of upjet.
+// cause replaces an error of upjet, which is only text, with the error of OpenBao that caused it.
 func (e *external[T]) cause(err error) error {
-	if err == nil || e.api.err == nil {
+	if err == nil || e.api.lastErr == nil {
 		return err
 	}
-	return connect.WithReason(e.api.err, baosecret.ReasonOf(e.api.err))
+	return connect.WithReason(e.api.lastErr, baosecret.ReasonOf(e.api.lastErr))
 }

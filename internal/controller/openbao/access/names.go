@@ -14,27 +14,30 @@ import (
 	terraform "github.com/ryuvia/provider-terdut/internal/terraform/openbao"
 )
 
-// setExternalName sets the external name if it is missing.
+// setExternalName sets a missing external name, which is the name of the policy or role, and refuses
+// a changed one.
 //
 // Users can edit the external name at any time. If the policy or role with the previous name still
 // exists, it would be orphaned and would still grant access. So the change is an error until it is
 // reverted, and a deletion always uses the previous name.
 func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI) error {
 	name := meta.GetExternalName(mg)
-	previous, err := previousName(ctx, mg, api)
-	wouldOrphan := previous != ""
-	switch {
-	case err != nil:
+	previous, err := orphanedName(ctx, mg, api)
+	if err != nil {
 		return connect.WithReason(err, baosecret.ReasonOf(err))
-	case !wouldOrphan && name == "":
+	}
+	if previous == "" {
+		if name != "" {
+			return nil
+		}
 		// A namespace has no dots, so the default is unique.
 		return setup.SetExternalName(ctx, c.kube, mg, "terdut."+mg.GetNamespace()+"."+mg.GetName())
-	case !wouldOrphan:
-		return nil
-	case meta.WasDeleted(mg):
+	}
+	if meta.WasDeleted(mg) {
 		meta.SetExternalName(mg, previous)
 		return nil
-	case name == "":
+	}
+	if name == "" { // The annotation was removed: restore it.
 		return setup.SetExternalName(ctx, c.kube, mg, previous)
 	}
 	err = fmt.Errorf("the external name cannot be changed from %q to %q: revert the annotation %s, or create another object", previous, name,
@@ -42,19 +45,20 @@ func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI)
 	return connect.WithReason(err, v1alpha1.ReasonExternalNameChanged)
 }
 
-// previousName returns the name in the status if it differs from the external name, and the policy
-// or role with that name still exists and belongs to the object.
-func previousName(ctx context.Context, mg Object, api *ownedAPI) (string, error) {
-	object := openbao.ObjectWithID(terraform.KindOf(mg.GetTerraformResourceType()), mg.GetID())
-	name := object.Name
-	if name == "" || name == meta.GetExternalName(mg) || setup.OnlyObserves(mg) {
+// orphanedName returns the name of the policy or role that the current external name would orphan, or
+// "". That is the one in the status, if it has another name, exists, and has this managed resource's
+// mark of ownership.
+func orphanedName(ctx context.Context, mg Object, api *ownedAPI) (string, error) {
+	previous := openbao.ObjectWithID(terraform.KindOf(mg.GetTerraformResourceType()), mg.GetID())
+	if previous.Name == "" || previous.Name == meta.GetExternalName(mg) || setup.OnlyObserves(mg) {
 		return "", nil
 	}
-	// Nothing is deleted here: modeDelete only hides the objects of other managed resources.
-	held := &ownedAPI{API: api.API, mark: api.mark, mode: modeDelete}
-	_, err := held.ReadObject(ctx, object)
+	settings, err := api.API.ReadObject(ctx, previous)
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		return "", nil
 	}
-	return name, err
+	if err != nil || !api.mark.sameWriter(removeMark(previous.Kind, settings)) {
+		return "", err
+	}
+	return previous.Name, nil
 }

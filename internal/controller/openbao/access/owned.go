@@ -2,7 +2,6 @@ package access
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,22 +13,29 @@ import (
 	terraform "github.com/ryuvia/provider-terdut/internal/terraform/openbao"
 )
 
-// markPrefix is the prefix of ownership marks. Policies and roles have no metadata, so the mark is
-// part of the object: a comment in the first line of a policy, or an additional token policy of a
-// role. No policy has the name of a mark, so it grants nothing.
+// This file keeps the provider from changing policies and roles of other owners. They have no
+// metadata, so a mark of ownership is part of the object: a comment in the first line of a policy,
+// or an additional token policy of a role. No policy has the name of a mark, so it grants nothing.
+
 const markPrefix = "terdut-owner:"
 
 // A mark identifies the owner of a policy or role: a claim, a composite or a managed resource. All
 // fields are in lower case, because OpenBao converts token policies to lower case.
 type mark struct {
 	controlPlane, ownerUID string
-	// holder is the UID of the managed resource that acts for the owner.
-	holder          string
+	// managedUID is the UID of the managed resource that wrote the mark. Only it can delete the object.
+	managedUID string
+	// namespace and name are those of the owner.
 	namespace, name string
 }
 
 func (m mark) String() string {
-	return markPrefix + strings.Join([]string{m.controlPlane, m.ownerUID, m.holder, m.namespace, m.name}, "/")
+	return markPrefix + strings.Join([]string{m.controlPlane, m.ownerUID, m.managedUID, m.namespace, m.name}, "/")
+}
+
+// sameWriter reports whether the same managed resource wrote another mark, which can be nil.
+func (m mark) sameWriter(other *mark) bool {
+	return other != nil && other.managedUID == m.managedUID && other.controlPlane == m.controlPlane
 }
 
 // parseMark returns nil if s is not a mark.
@@ -39,7 +45,7 @@ func parseMark(s string) *mark {
 	if !ok || len(parts) != 5 {
 		return nil
 	}
-	return &mark{controlPlane: parts[0], ownerUID: parts[1], holder: parts[2], namespace: parts[3], name: parts[4]}
+	return &mark{controlPlane: parts[0], ownerUID: parts[1], managedUID: parts[2], namespace: parts[3], name: parts[4]}
 }
 
 // addMark adds a mark to the settings of an object.
@@ -84,7 +90,7 @@ func removeMark(kind openbao.Kind, s openbao.Settings) *mark {
 	return marks[0]
 }
 
-// A mode is what a managed resource can do with an object that it does not own.
+// A mode says what ReadObject does with an object that has the mark of another owner, or no mark.
 type mode int
 
 const (
@@ -92,7 +98,7 @@ const (
 	modeManage mode = iota
 	// modeObserve reads the object.
 	modeObserve
-	// modeDelete handles the object as absent, unless this managed resource holds it.
+	// modeDelete reports that the object does not exist, so that it is not deleted.
 	modeDelete
 )
 
@@ -105,22 +111,23 @@ const (
 type ownedAPI struct {
 	terraform.API
 
+	// mark is the mark that this managed resource writes.
 	mark   mark
 	server v1alpha1.ServerSpec
 	mode   mode
 
-	// err is the last error. Terraform diagnostics contain only its text.
-	err error
-	// outdated is true if the last object that was read needs a new mark.
-	outdated bool
+	// Results that upjet cannot pass on, for the external client that calls upjet. lastErr is the
+	// error of the last call: Terraform diagnostics contain only its text. markOutdated is true if
+	// the last object that was read needs a new mark: upjet does not see marks.
+	lastErr      error
+	markOutdated bool
 }
 
-// recordError stores an error in o.err, and returns it. It does not store NotFound, which is not a
-// failure for Terraform.
+// recordError stores and returns an error. NotFound is not stored: it is not a failure for Terraform.
 func (o *ownedAPI) recordError(err error) error {
-	o.err = err
+	o.lastErr = err
 	if openbao.IsNotFound(err) {
-		o.err = nil
+		o.lastErr = nil
 	}
 	return err
 }
@@ -135,14 +142,12 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 	switch o.mode {
 	case modeObserve: // Observing does not require ownership.
 	case modeDelete:
-		if m == nil || m.holder != o.mark.holder || m.controlPlane != o.mark.controlPlane {
+		if !o.mark.sameWriter(m) {
 			err = &openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"}
 		}
 	case modeManage:
-		o.outdated = m == nil || *m != o.mark
-		if o.outdated && !o.canAdopt(m, object.Path()) {
-			err = connect.WithReason(errors.New(o.conflict(m, object.Path())), v1alpha1.ReasonConflict)
-		}
+		o.markOutdated = m == nil || *m != o.mark
+		err = o.checkOwner(m, object.Path())
 	}
 	return s, o.recordError(err)
 }
@@ -171,30 +176,25 @@ func (o *ownedAPI) DeleteObject(ctx context.Context, object openbao.Object) erro
 	return o.recordError(err)
 }
 
-// canAdopt reports whether the managed resource can replace the mark m. It can replace marks of its
-// owner, and marks that an administrator lists in the provider config.
-func (o *ownedAPI) canAdopt(m *mark, path string) bool {
-	to, from := o.mark.namespace+"/"+o.mark.name, commonv1alpha1.AdoptionFromUnregistered
+// checkOwner returns a conflict unless the managed resource can write the object with the mark m.
+// That needs the same owner, or an entry that an administrator has added to spec.adoptions of the
+// provider config: for the control plane in the mark, or for this object.
+func (o *ownedAPI) checkOwner(m *mark, path string) error {
+	problem, from := "was not created by this provider", commonv1alpha1.AdoptionFromUnregistered
 	if m != nil {
-		from = m.ownerUID
-		if m.controlPlane == o.mark.controlPlane && m.ownerUID == o.mark.ownerUID {
-			return true
+		sameOwner := m.controlPlane == o.mark.controlPlane && m.ownerUID == o.mark.ownerUID
+		sameName := m.namespace == o.mark.namespace && m.name == o.mark.name
+		adoptedControlPlanes := commonv1alpha1.Adopted(o.server.Adoptions, commonv1alpha1.AdoptionFromControlPlane)
+		if sameOwner || (sameName && slices.Contains(adoptedControlPlanes, m.controlPlane)) {
+			return nil
 		}
-		moved := slices.Contains(commonv1alpha1.Adopted(o.server.Adoptions, commonv1alpha1.AdoptionFromControlPlane), m.controlPlane)
-		if moved && m.namespace == o.mark.namespace && m.name == o.mark.name {
-			return true
-		}
+		problem, from = fmt.Sprintf("belongs to %s/%s (%s)", m.namespace, m.name, m.ownerUID), m.ownerUID
 	}
-	return slices.ContainsFunc(o.server.Adoptions, func(a v1alpha1.Adoption) bool { return a.Path == path && a.From == from && a.To == to })
-}
-
-// conflict returns the message for an object with the mark m, with the entry that hands it over.
-func (o *ownedAPI) conflict(m *mark, path string) string {
-	owner, from := "was not created by this provider", commonv1alpha1.AdoptionFromUnregistered
-	if m != nil {
-		owner, from = fmt.Sprintf("belongs to %s/%s (%s)", m.namespace, m.name, m.ownerUID), m.ownerUID
+	to := o.mark.namespace + "/" + o.mark.name
+	if slices.ContainsFunc(o.server.Adoptions, func(a v1alpha1.Adoption) bool { return a.Path == path && a.From == from && a.To == to }) {
+		return nil
 	}
-	a := v1alpha1.Adoption{Path: path, AdoptionTarget: commonv1alpha1.AdoptionTarget{From: from, To: o.mark.namespace + "/" + o.mark.name}}
-	return fmt.Sprintf("%q %s: use another external name, or ask an administrator to add %s under spec.adoptions of the provider config",
-		path, owner, connect.AdoptionEntry(a))
+	entry := connect.AdoptionEntry(v1alpha1.Adoption{Path: path, AdoptionTarget: commonv1alpha1.AdoptionTarget{From: from, To: to}})
+	err := fmt.Errorf("%q %s: use another external name, or ask an administrator to add %s under spec.adoptions of the provider config", path, problem, entry)
+	return connect.WithReason(err, v1alpha1.ReasonConflict)
 }
