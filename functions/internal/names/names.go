@@ -16,10 +16,8 @@ const (
 	// maxSubdomain is the longest name of most Kubernetes objects, see RFC 1123 and
 	// validation.DNS1123SubdomainMaxLength.
 	maxSubdomain = 253
-	// maxComposed is the maximum length of a label value, so that names of composed resources can
-	// be used in labels.
-	maxComposed = 63
-	// maxLabel is the longest name of a Service, see RFC 1035.
+	// maxLabel is the longest name of a Service, see RFC 1035. It is also the longest label value,
+	// and names of composed resources are used in labels.
 	maxLabel = 63
 	// hashLength is the number of hex digits in a hash.
 	hashLength = 10
@@ -50,7 +48,7 @@ func Secret(name string) string {
 	if len(name)+len(suffix) <= maxSubdomain {
 		return name + suffix
 	}
-	// This cannot match a name from above, because it does not end in -db.
+	// This name ends in a hash instead of -db, so it cannot be that of a Tenant with a short name.
 	return cut(name, maxSubdomain-hashLength-1) + "-" + hash(name)
 }
 
@@ -59,7 +57,9 @@ func Secret(name string) string {
 func LoginSecret(tenant, login string) string {
 	const infix = "-db-"
 	name := tenant + infix + login
-	if len(name) <= maxSubdomain && !strings.Contains("-"+tenant+"-", infix) && !strings.Contains("-"+login+"-", infix) {
+	// For example, a-db-b-db-c could be the login b-db-c of Tenant a, or the login c of Tenant a-db-b.
+	ambiguous := strings.Contains("-"+tenant+"-", infix) || strings.Contains("-"+login+"-", infix)
+	if len(name) <= maxSubdomain && !ambiguous {
 		return name
 	}
 	return cut(name, maxSubdomain-hashLength-1) + "-" + hash(tenant, login)
@@ -68,7 +68,7 @@ func LoginSecret(tenant, login string) string {
 // Composed returns the name of a composed resource. It contains a hash of the UID. Otherwise, a
 // user could create an object with this name first, and Crossplane would take it over.
 func Composed(composite, uid, resource string) string {
-	return cut(composite, maxComposed-hashLength-1) + "-" + hash(uid, resource)
+	return cut(composite, maxLabel-hashLength-1) + "-" + hash(uid, resource)
 }
 
 // cut shortens a name so that a dash and a hash can follow.
@@ -89,11 +89,11 @@ func hash(parts ...string) string {
 // that is a valid DNS label (RFC 1035).
 func Service(name string) string {
 	const prefix = "s-"
-	folded := strings.ReplaceAll(name, ".", "-")
-	if folded == name && len(name) <= maxLabel && isLowerLetter(rune(name[0])) {
+	dashed := strings.ReplaceAll(name, ".", "-")
+	if dashed == name && len(name) <= maxLabel && isLowerLetter(rune(name[0])) {
 		return name
 	}
-	return cut(prefix+folded, maxLabel-hashLength-1) + "-" + hash(name)
+	return cut(prefix+dashed, maxLabel-hashLength-1) + "-" + hash(name)
 }
 
 // Readable returns a dash and the lower-case letters and digits of a name, or an empty string. It

@@ -30,7 +30,7 @@ const ResourceCheck = "check"
 // copiedFields go from a contract's spec to its SecretCheck.
 var copiedFields = []string{"secretRef", "requiredKeys", "externalSecretRef", "workloadRefs", "injection", "rotation", "policy", "checkRequest"}
 
-// undelivered are the reasons for a missing Secret that was not delivered.
+// undelivered are the reasons of Satisfied that a failed provision can cause.
 var undelivered = []string{
 	string(contract.ReasonSecretNotFound), string(contract.ReasonExternalSecretNotFound), string(contract.ReasonExternalSecretNotReady),
 }
@@ -88,8 +88,11 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	return out, nil
 }
 
-// composeCheck composes the SecretCheck. It is ready when it has a current result, even if the
-// contract is not satisfied. Otherwise, Crossplane would send an event in each reconcile.
+// composeCheck composes the SecretCheck. It counts as ready when it has a current result, even a
+// failed one: Crossplane sends an event in each reconcile while a composed resource is not ready.
+//
+// The check copies contractGeneration to its status, which shows whether its result is current. While
+// a claim differs from its composite resource, the spec has no known generation and no result counts.
 func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *check {
 	c := composite.Get[checkSpec, secretsv1alpha1.SecretCheckStatus](b, ResourceCheck, secretsv1alpha1.SecretCheckGroupVersionKind)
 	c.GenerateName = true

@@ -46,7 +46,7 @@ func newProvision(b *composite.Builder, spec v1alpha1.SecretContractSpec) *provi
 	for _, r := range spec.RequiredKeys {
 		p.requiredKeys = append(p.requiredKeys, r.Name)
 	}
-	// An ExternalSecret for another Secret does not count, because the new name may not be free.
+	// After a change of secretRef, start again without an ExternalSecret: the new name may be taken.
 	if es := p.ExternalSecret; es.Spec.Target.Name != p.Secret {
 		es.Exists, es.Conditions = false, composite.Conditions{}
 	}
@@ -93,7 +93,8 @@ func (p *provision) validate(in v1alpha1.SecretContractSpec) error {
 	return nil
 }
 
-// compose composes the resources, and returns the condition Provisioned. The argument has the
+// compose composes the BaoSecret once the name of the Secret is free, and then the ExternalSecret.
+// Resources that exist stay composed. It returns the condition Provisioned. The argument has the
 // conditions of the SecretCheck, or none if it has no current result.
 func (p *provision) compose(result xpv2.ConditionedStatus) composite.Condition {
 	const ct, waiting = v1alpha1.TypeProvisioned, "The Secret is delivered after its data is stored in OpenBao."
@@ -142,10 +143,11 @@ func secretAvailability(result xpv2.ConditionedStatus) (available, taken bool) {
 	return delivered.Status == corev1.ConditionTrue, taken
 }
 
-// store returns the store for the ExternalSecret, and reports whether it is known yet.
+// store returns the secret store for the ExternalSecret, and reports whether it is known yet. It
+// depends on the access method of the provider config, which the BaoSecret reports in its status.
 func (p *provision) store() (v1alpha1.SecretStoreReference, bool) {
 	if method := p.Method(p.spec.SecretStoreRef); method == "" || method == openbaov1alpha1.AccessShared {
 		return p.spec.SecretStoreRef, method != ""
 	}
-	return p.NamespaceStore(), true // Contracts do not support the access method Kubernetes.
+	return p.NamespaceStore(), true // Also for the method Kubernetes, which contracts do not support.
 }
