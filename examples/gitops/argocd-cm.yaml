@@ -132,16 +132,22 @@ data:
       RestartRequested = true,
       RolloutInProgress = true,
       Waiting = true,
+      ExternalSecretNotFound = true,
+      ExternalSecretNotReady = true,
+      SecretNotFound = true,
+      StoreNotReady = true,
+      SyncFailed = true,
+      WorkloadNotFound = true,
     }
     for _, c in ipairs(obj.status.conditions or {}) do
-      if c.type == "Satisfied" and not progressing[c.reason] then
+      if c.type == "Satisfied" then
         hs.message = c.reason
         if c.message ~= nil and c.message ~= "" then
           hs.message = c.message
         end
         if c.status == "True" then
           hs.status = "Healthy"
-        elseif c.status == "False" then
+        elseif c.status == "False" and not progressing[c.reason] then
           hs.status = "Degraded"
         end
       end

@@ -36,7 +36,7 @@ spec:
     current: "status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')"
   - apiVersion: terdut.ryuvia.com/v1alpha1
     kind: SecretContract
-    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !status.conditions.exists(c, c.type == 'Satisfied' && !(c.reason in ['NotChecked', 'RestartRequested', 'RolloutInProgress', 'Waiting']) && c.status != 'Unknown')"
+    inProgress: "!has(status.observedGeneration) || status.observedGeneration != metadata.generation || !has(status.conditions) || !status.conditions.exists(c, c.type == 'Satisfied' && !(c.reason in ['NotChecked', 'RestartRequested', 'RolloutInProgress', 'Waiting', 'ExternalSecretNotFound', 'ExternalSecretNotReady', 'SecretNotFound', 'StoreNotReady', 'SyncFailed', 'WorkloadNotFound']) && c.status != 'Unknown')"
     failed: "status.conditions.exists(c, c.type == 'Satisfied' && c.status == 'False')"
     current: "status.conditions.exists(c, c.type == 'Satisfied' && c.status == 'True')"
   # Provider configs have no condition Ready.

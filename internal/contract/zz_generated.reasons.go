@@ -9,7 +9,7 @@ const (
 	ReasonAccessNotApproved xpv2.ConditionReason = "AccessNotApproved"
 	// SecretCheck: the pod template does not use the key, uses it as optional, or takes the variable from elsewhere.
 	ReasonAmbiguousEnvPrecedence xpv2.ConditionReason = "AmbiguousEnvPrecedence"
-	// SecretCheck: the workload or container does not exist.
+	// SecretCheck: the container does not exist.
 	// Injection: the workload has a variable of this name with another source, or no such container.
 	ReasonContainerNotFound xpv2.ConditionReason = "ContainerNotFound"
 	// Restarts: the Secret has changed, but `Satisfied` is not True, or another contract of the workload has an invalid Secret or reports `RestartWouldBreakLogin`. The workload keeps the old values.
@@ -165,7 +165,7 @@ const (
 	ReasonVariablesRemoved xpv2.ConditionReason = "VariablesRemoved"
 	// SecretCheck: the provider has no permission to read the Secret, ExternalSecret or workload.
 	ReasonWorkloadAccessDenied xpv2.ConditionReason = "WorkloadAccessDenied"
-	// SecretCheck: the workload or container does not exist.
+	// SecretCheck: the workload does not exist.
 	ReasonWorkloadNotFound xpv2.ConditionReason = "WorkloadNotFound"
 	// SecretCheck: the API server did not answer.
 	ReasonWorkloadReadFailed xpv2.ConditionReason = "WorkloadReadFailed"

@@ -39,12 +39,12 @@ var Delivery = &Table{
 	Entries: []Entry{
 		{Names: names{"PathNotExact"}, Meaning: "because of the name of the KV mount, no policy can allow only this KV secret",
 			Action: "use a mount whose name has only letters, digits and `. _ / -`, and no part `data` or `metadata`"},
-		{Names: names{"SyncFailed"}, Meaning: "External Secrets cannot deliver the Secret and tries again",
+		{Names: names{"SyncFailed"}, Class: Pending, Meaning: "External Secrets cannot deliver the Secret and tries again",
 			Action: "if it stays, read the events of the ExternalSecret, and find the cause", Command: "kubectl -n NAMESPACE describe externalsecret EXTERNALSECRET",
 			Link: "operations/troubleshooting.md#external-secrets-cannot-read-the-password"},
 		{Names: names{"SecretImmutable"}, Meaning: "the Secret is marked immutable", Action: "delete the Secret, so that External Secrets creates it again",
 			Command: "kubectl -n NAMESPACE delete secret SECRET"},
-		{Names: names{"StoreNotReady"}, Meaning: "the SecretStore cannot log in to OpenBao", Action: "read its events, and find the cause",
+		{Names: names{"StoreNotReady"}, Class: Pending, Meaning: "the SecretStore cannot log in to OpenBao", Action: "read its events, and find the cause",
 			Command: "kubectl -n NAMESPACE describe secretstore SECRETSTORE", Link: "operations/troubleshooting.md#external-secrets-cannot-read-the-password"},
 	},
 }

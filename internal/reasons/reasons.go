@@ -31,6 +31,7 @@ type Class int
 const (
 	Failing     Class = iota // A problem that can end without help.
 	Terminal                 // A problem that a person must resolve. GitOps controllers stop waiting.
+	Pending                  // Another object is missing or not ready. GitOps controllers wait for it.
 	Progressing              // A step that is not complete yet.
 	Healthy                  // The condition is True.
 )

@@ -21,8 +21,9 @@ func TestExplainPrintsTheEntryOfEachReason(t *testing.T) {
 		for _, e := range k.Reasons.Entries {
 			conditions = append(conditions, e.Condition)
 		}
+		problems := slices.Concat(reasons.Of(reasons.Failing, k.Reasons), reasons.Of(reasons.Terminal, k.Reasons), reasons.Of(reasons.Pending, k.Reasons))
 		for _, condition := range slices.Compact(slices.Sorted(slices.Values(conditions))) {
-			for _, reason := range append(reasons.Of(reasons.Failing, k.Reasons), reasons.Of(reasons.Terminal, k.Reasons)...) {
+			for _, reason := range problems {
 				want, ok := k.Reasons.Find(condition, reason)
 				if !ok || condition == "" {
 					continue

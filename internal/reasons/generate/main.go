@@ -36,7 +36,7 @@ func outputs() map[string]any {
 			"TerdutServer": reasons.Of(reasons.Terminal, reasons.TerdutServer),
 			"TerdutTeam":   reasons.Of(reasons.Terminal, reasons.TerdutTeam),
 		},
-		"ContractProgressing": reasons.Of(reasons.Progressing, reasons.SecretContract),
+		"ContractProgressing": append(reasons.Of(reasons.Progressing, reasons.SecretContract), reasons.Of(reasons.Pending, reasons.SecretContract)...),
 	}
 	out := map[string]any{
 		"docs/reference/reasons.md":               reasons.Tables,

@@ -96,6 +96,13 @@ var objects = map[string]struct {
 		"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "False", reason: Waiting}]}}`,
 		"Progressing", "inProgress",
 	},
+	"ContractBeforeSecret":         {"SecretContract", unsatisfied("SecretNotFound"), "Progressing", "inProgress"},
+	"ContractBeforeExternalSecret": {"SecretContract", unsatisfied("ExternalSecretNotFound"), "Progressing", "inProgress"},
+	"ContractBeforeDelivery":       {"SecretContract", unsatisfied("ExternalSecretNotReady"), "Progressing", "inProgress"},
+	"ContractBeforeWorkload":       {"SecretContract", unsatisfied("WorkloadNotFound"), "Progressing", "inProgress"},
+	"ContractBeforeStore":          {"SecretContract", unsatisfied("StoreNotReady"), "Progressing", "inProgress"},
+	"ContractRetriesDelivery":      {"SecretContract", unsatisfied("SyncFailed"), "Progressing", "inProgress"},
+	"ContractWrongContainer":       {"SecretContract", unsatisfied("ContainerNotFound"), "Degraded", "failed"},
 	"ContractSatisfied": {
 		"SecretContract", `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "True", reason: RulesSatisfied}]}}`,
 		"Healthy", "current",
@@ -152,6 +159,11 @@ var objects = map[string]struct {
 		`{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: Unknown, reason: SecretAccessDenied}]}}`, "Progressing",
 		"inProgress",
 	},
+}
+
+// unsatisfied returns a contract whose condition Satisfied is False.
+func unsatisfied(reason string) string {
+	return `{metadata: {generation: 1}, status: {observedGeneration: 1, conditions: [{type: Satisfied, status: "False", reason: ` + reason + `}]}}`
 }
 
 func load(t *testing.T, name string, into any) {
