@@ -34,7 +34,7 @@ func cacheOptions(own string, watched ...string) cache.Options {
 // workloadAnnotations are those with which a workload approves a SecretContract and controls restarts.
 var workloadAnnotations = []string{
 	secretsv1alpha1.AnnotationApprovedContract, secretsv1alpha1.AnnotationApprovedContractName, secretsv1alpha1.AnnotationApprovedVariables,
-	secretsv1alpha1.AnnotationReloadsSecrets, secretsv1alpha1.AnnotationAllowRecreate,
+	secretsv1alpha1.AnnotationAllowRecreate,
 }
 
 // strip removes the parts of an object that the provider does not read. The cache has only the

@@ -42,8 +42,9 @@ const LabelAllowApprovalByName = "terdut.ryuvia.com/allow-approval-by-name"
 // CONTAINER/VARIABLE=SECRET/KEY.
 const AnnotationApprovedVariables = "terdut.ryuvia.com/approved-variables"
 
-// AnnotationReloadsSecrets is an annotation of a workload with the names of Secrets, separated by
-// spaces. The workload reads their mounted files again when they change, so they cause no restart.
+// AnnotationReloadsSecrets is an annotation of a Pod template with the names of Secrets, separated
+// by spaces. The Pods read their mounted files again when they change, so they need no restart, and
+// do not count as users of a previous login.
 const AnnotationReloadsSecrets = "terdut.ryuvia.com/reloads-secrets"
 
 // AnnotationAllowRecreate is an annotation of a Deployment. With the value "true", approved contracts

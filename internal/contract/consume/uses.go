@@ -63,6 +63,18 @@ func ContainerUses(pod *corev1.PodSpec, c corev1.Container, target Target) []Use
 	return Uses(&corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: mounted}, target)
 }
 
+// RunsOnce reports whether a container is an init container, and not a sidecar.
+func RunsOnce(pod *corev1.PodSpec, c corev1.Container) bool {
+	sidecar := c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
+	return !sidecar && slices.ContainsFunc(pod.InitContainers, func(other corev1.Container) bool { return other.Name == c.Name })
+}
+
+// ReloadsFiles reports whether an annotation of the Pod says that a container reads the mounted files
+// of a Secret again when they change. An init container cannot, and may have passed the values on.
+func ReloadsFiles(pod *corev1.Pod, c corev1.Container, secret string) bool {
+	return slices.Contains(strings.Fields(pod.Annotations[v1alpha1.AnnotationReloadsSecrets]), secret) && !RunsOnce(&pod.Spec, c)
+}
+
 // uses collects the references of one pod to the Secret.
 type uses struct {
 	target Target

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
@@ -18,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
-	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/contract/consume"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
@@ -164,12 +162,11 @@ func keepsValue(pod *corev1.Pod, secret string, keys []string) bool {
 	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 		return false
 	}
-	reloads := slices.Contains(strings.Fields(pod.Annotations[secretsv1alpha1.AnnotationReloadsSecrets]), secret)
-	for i, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		reads := func(key string) bool {
 			return consume.HasVariable(c, secret, key) || consume.HasFile(&pod.Spec, c, secret, key)
 		}
-		once := func(u consume.Use) bool { return u.NeedsRestart || !reloads || i < len(pod.Spec.InitContainers) }
+		once := func(u consume.Use) bool { return u.NeedsRestart || !consume.ReloadsFiles(pod, c, secret) }
 		if slices.ContainsFunc(keys, reads) && slices.ContainsFunc(consume.ContainerUses(&pod.Spec, c, consume.Target{Secret: secret}), once) {
 			return true
 		}

@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -349,25 +348,22 @@ func (r *restart) startedBefore(p *corev1.Pod) bool {
 	if p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
 		return false
 	}
-	reloads := r.lists(v1alpha1.AnnotationReloadsSecrets, r.target.Secret)
 	states := map[string]corev1.ContainerState{}
 	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
 		states[s.Name] = s.State
 	}
-	for i, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-		// An init container can pass the values on, for example in a configuration file.
-		runsOnce := i < len(p.Spec.InitContainers) && ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		var started metav1.Time
 		switch s := states[c.Name]; {
 		case s.Running != nil:
 			started = s.Running.StartedAt
-		case runsOnce && s.Terminated != nil && s.Terminated.ExitCode == 0:
+		case consume.RunsOnce(&p.Spec, c) && s.Terminated != nil && s.Terminated.ExitCode == 0:
 			started = s.Terminated.StartedAt
 		default:
 			continue // It reads the current data when it starts.
 		}
 		if slices.ContainsFunc(consume.ContainerUses(&p.Spec, c, r.target), func(u consume.Use) bool {
-			readsOnlyAtStart := u.NeedsRestart || runsOnce || !reloads
+			readsOnlyAtStart := u.NeedsRestart || !consume.ReloadsFiles(p, c, r.target.Secret)
 			return readsOnlyAtStart && !started.After(r.changedAt.Add(r.delay(p, u.Form)))
 		}) {
 			return true

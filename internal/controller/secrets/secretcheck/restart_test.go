@@ -825,7 +825,7 @@ func TestWorkloadsThatReadOnceAreRestarted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.change(tc.workload)
-			tc.workload.Annotations[v1alpha1.AnnotationReloadsSecrets] = tc.reloads
+			tc.workload.Spec.Template.Annotations = map[string]string{v1alpha1.AnnotationReloadsSecrets: tc.reloads}
 			c := newCluster(t, tc.workload)
 			c.write("two")
 			c.pass(5 * time.Minute)
