@@ -177,11 +177,11 @@ func TestRotation(t *testing.T) {
 	t.Logf("%d samples, in %d only the old password worked", s.samples, s.predecessor)
 
 	endOverlap(t, u)
-	if conn, err := login(t.Context(), old); sqlState(err) != "28000" {
+	if conn, err := login(t.Context(), old); sqlState(err) != "28P01" {
 		if err == nil {
 			_ = conn.Close(t.Context())
 		}
-		t.Errorf("the previous credential returns SQLSTATE %q after the overlap, want 28000", sqlState(err))
+		t.Errorf("the previous credential returns SQLSTATE %q after the overlap, want 28P01", sqlState(err))
 	}
 }
 

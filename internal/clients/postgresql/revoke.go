@@ -25,6 +25,10 @@ const (
 // Revoke ends the access of a role, if it exists. It ends the sessions, which can lock the role,
 // removes LOGIN, and ends the sessions that have started meanwhile. It succeeds only after it has
 // read that the role has neither LOGIN nor a session.
+//
+// It also expires the password. The server reads the password and its expiry date when an
+// authentication starts, but checks LOGIN only at its end. So a member of the role could set a password,
+// start an authentication, and complete it after the role has got LOGIN again with a new password.
 func (i *Instance) Revoke(ctx context.Context, r Reservation) error {
 	current, err := i.factsForChange(ctx, r)
 	if err != nil || current.Role == nil {
@@ -33,12 +37,16 @@ func (i *Instance) Revoke(ctx context.Context, r Reservation) error {
 	if err := current.Check(KindRole, r); err != nil {
 		return err
 	}
-	if current.Role.Login {
+	if current.Role.Login || !current.passwordExpired() {
 		err = i.alterRole(ctx, r, func(s *session, f *Facts) error {
 			if err := s.endSessions(ctx, f, ownSessionsSQL+" UNION "+lockingSessionsSQL); err != nil {
 				return err
 			}
-			return s.exec(ctx, OpAlterRole, r.Role, "ALTER ROLE "+ident(r.Role)+" NOLOGIN")
+			sql := "ALTER ROLE " + ident(r.Role) + " NOLOGIN"
+			if !f.passwordExpired() {
+				sql += " " + validUntil(f.Time)
+			}
+			return s.exec(ctx, OpAlterRole, r.Role, sql)
 		})
 	}
 	if err == nil {
@@ -48,6 +56,11 @@ func (i *Instance) Revoke(ctx context.Context, r Reservation) error {
 		return fmt.Errorf("role %q may still have access: %w", r.Role, err)
 	}
 	return nil
+}
+
+// passwordExpired reports whether the server rejects every password of the role, which must exist.
+func (f *Facts) passwordExpired() bool {
+	return f.Role.ValidUntil != nil && !f.Role.ValidUntil.After(f.Time)
 }
 
 // Expire makes the server reject the password of a role from the deadline on, and stores when the

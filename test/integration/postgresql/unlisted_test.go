@@ -35,7 +35,7 @@ func TestUnlistedLoginIsDisabled(t *testing.T) {
 	}
 	check := func(when string, disabled bool) {
 		t.Helper()
-		execute(t, "postgres", "ALTER ROLE shop_swept_login LOGIN")
+		execute(t, "postgres", "ALTER ROLE shop_swept_login LOGIN VALID UNTIL 'infinity'")
 		session := r.session(t, l.Name, firstPassword)
 		r.probe(t, v1alpha1.ReasonProbed)
 		pc, want := &v1alpha1.ClusterProviderConfig{}, []v1alpha1.UnlistedLogin(nil)

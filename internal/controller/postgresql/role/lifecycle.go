@@ -29,7 +29,7 @@ import (
 //	proven      its role has logged in with it, and the registry has the version
 //	delivered   the Secret of the login check has it
 //	superseded  the next one is delivered, and the role has a deadline: the end of the overlap
-//	revoked     the role has neither LOGIN nor a session
+//	revoked     the role has neither LOGIN nor a session, and its password is expired
 //
 // Each state follows from the server and the Secrets, so a reconcile can be interrupted anywhere.
 // The controllers prove a credential. EndAccess supersedes and revokes it.
