@@ -71,7 +71,7 @@ type cli struct {
 	ReconcileTimeout        time.Duration `default:"1m" env:"RECONCILE_TIMEOUT" help:"Time limit of a reconcile."`
 	Concurrency             int           `default:"50" env:"CONCURRENCY" help:"Number of concurrent reconciles for each kind and namespace. All namespaces together can have four times as many."`
 	MaxReconcileRate        int           `default:"100" env:"MAX_RECONCILE_RATE" help:"Number of reconciles per second for all kinds together."`
-	WatchNamespaces         []string      `env:"WATCH_NAMESPACES" help:"Comma-separated namespaces to reconcile. The Secrets of cluster provider configs must then be in the provider's own namespace. Default: all namespaces." sep:","`
+	WatchNamespaces         []string      `env:"WATCH_NAMESPACES" help:"Comma-separated namespaces to reconcile. The Secrets of cluster provider configs must then be in one of them, or in the provider's namespace. Default: all namespaces." sep:","`
 	LeaderElection          bool          `default:"true" env:"LEADER_ELECTION" help:"Reconcile only while this provider holds the lease. During a rollout, two providers run." negatable:""`
 	PodName                 string        `env:"POD_NAME" help:"Name of the provider's Pod, which holds the lease. Without it, a restarted container waits until the previous lease expires."`
 	PodNamespace            string        `default:"crossplane-system" env:"POD_NAMESPACE" help:"Namespace of the provider."`

@@ -236,7 +236,7 @@ func (d *doctor) checkPostgreSQL(ctx context.Context) error {
 		}
 		for _, limit := range []struct{ field, risk string }{
 			{"connectionLimit", "one Tenant can use all connections of the server"},
-			{"databasesPerNamespace", "one namespace can fill the disk of the server"},
+			{"databasesPerNamespace", "one namespace can create any number of databases"},
 		} {
 			if objects.Field[*int64](o, "spec", "limits", limit.field) == nil {
 				d.add(warning, fmt.Sprintf("%s of PostgreSQL has no limits.%s: %s", o.Title(), limit.field, limit.risk), "set it, see "+configsPage)

@@ -102,7 +102,7 @@ WARNING  no admission policy limits what the provider can write
 ok       ClusterProviderConfig default of PostgreSQL works: PostgreSQL 17.2
 WARNING  ClusterProviderConfig default of PostgreSQL has no limits.connectionLimit: one Tenant can use all connections of the server
          Fix: set it, see https://github.com/ryuvia/provider-terdut/blob/main/docs/platform/install.md#6-clusterproviderconfigs
-WARNING  ClusterProviderConfig default of PostgreSQL has no limits.databasesPerNamespace: one namespace can fill the disk of the server
+WARNING  ClusterProviderConfig default of PostgreSQL has no limits.databasesPerNamespace: one namespace can create any number of databases
          Fix: set it, see https://github.com/ryuvia/provider-terdut/blob/main/docs/platform/install.md#6-clusterproviderconfigs
 FAILED   ClusterProviderConfig other of OpenBao does not work: the server is sealed
          Fix: unseal it
