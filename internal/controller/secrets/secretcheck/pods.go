@@ -9,10 +9,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/contract/consume"
 )
 
@@ -52,24 +50,22 @@ func controls(workload client.Object, p *corev1.Pod) bool {
 
 // hasOldValues reports whether a container of a Pod can have read the Secret before its data last
 // changed, and does not read it again.
-func (w workload) hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
+func hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
 	if p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
 		return false
 	}
 	// The kubelet has no previous data for a Secret that never changed, or for a new Pod.
 	canBeCached := !changedAt.Equal(&s.CreationTimestamp) && p.CreationTimestamp.Before(&changedAt)
-	reloadsFiles := w.lists(v1alpha1.AnnotationReloadsSecrets, s.Name)
 	states := map[string]corev1.ContainerState{}
 	for _, status := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
 		states[status.Name] = status.State
 	}
-	for i, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-		runsOnce := i < len(p.Spec.InitContainers) && ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		var started metav1.Time
 		switch state := states[c.Name]; {
 		case state.Running != nil:
 			started = state.Running.StartedAt
-		case runsOnce && state.Terminated != nil && state.Terminated.ExitCode == 0:
+		case consume.RunsOnce(&p.Spec, c) && state.Terminated != nil && state.Terminated.ExitCode == 0:
 			// A finished init container can have passed the values on, such as in a configuration file.
 			started = state.Terminated.StartedAt
 		default:
@@ -80,7 +76,7 @@ func (w workload) hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1
 			if canBeCached {
 				oldUntil = oldUntil.Add(updateTime(use.Form))
 			}
-			readsOnlyAtStart := use.NeedsRestart || runsOnce || !reloadsFiles
+			readsOnlyAtStart := use.NeedsRestart || !consume.ReloadsFiles(p, c, s.Name)
 			if readsOnlyAtStart && !started.After(oldUntil) {
 				return true
 			}

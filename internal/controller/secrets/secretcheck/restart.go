@@ -209,7 +209,7 @@ func (r *restart) rolloutState(now time.Time) rollout {
 func (r *restart) outdatedPods() (running, terminating bool) {
 	for i := range r.pods {
 		p := &r.pods[i]
-		if !r.restarted(p.ObjectMeta) && r.hasOldValues(p, r.facts.secret, r.facts.changedAt) {
+		if !r.restarted(p.ObjectMeta) && hasOldValues(p, r.facts.secret, r.facts.changedAt) {
 			running = running || p.DeletionTimestamp == nil
 			terminating = terminating || p.DeletionTimestamp != nil
 		}
