@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -37,19 +38,17 @@ type Commit struct {
 
 // Head returns the commit that a working tree has checked out.
 func Head(ctx context.Context, dir string) (Commit, error) {
-	var out [4]string
-	for i, args := range [][]string{
-		{"show", "-s", "--format=%H %ct", "HEAD"},
-		{"tag", "--points-at", "HEAD"},
-		{"tag", "--merged", "HEAD"},
-		{"status", "--porcelain"},
-	} {
-		var err error
-		if out[i], err = outputOf(ctx, dir, nil, "git", args...); err != nil {
-			return Commit{}, err
-		}
+	git := func(args ...string) (string, error) { return outputOf(ctx, dir, nil, "git", args...) }
+	head, err := git("show", "-s", "--format=%H %ct", "HEAD")
+	if err != nil {
+		return Commit{}, err
 	}
-	head, tags, earlierTags, changes := out[0], out[1], out[2], out[3]
+	tags, tagsErr := git("tag", "--points-at", "HEAD")
+	earlierTags, earlierErr := git("tag", "--merged", "HEAD")
+	changes, changesErr := git("status", "--porcelain")
+	if err := errors.Join(tagsErr, earlierErr, changesErr); err != nil {
+		return Commit{}, err
+	}
 	id, seconds, _ := strings.Cut(head, " ")
 	unix, err := strconv.ParseInt(seconds, 10, 64)
 	if err != nil {
@@ -62,11 +61,11 @@ func Head(ctx context.Context, dir string) (Commit, error) {
 
 // version returns the highest tag of a commit. A commit without a tag gets a pre-release version
 // like the pseudo-versions of Go modules: higher than the previous tag and lower than the next one.
-func version(tags, before []string, id string, at time.Time) (v string, tagged bool) {
+func version(tags, earlierTags []string, id string, at time.Time) (v string, tagged bool) {
 	if t := highest(tags); t != "" {
 		return t, true
 	}
-	older := cmp.Or(highest(before), beforeFirst)
+	older := cmp.Or(highest(earlierTags), beforeFirst)
 	return module.PseudoVersion(semver.Major(older), older, at, id[:12]), false
 }
 
@@ -87,7 +86,7 @@ func Export(ctx context.Context, dir, commit, to string) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return fmt.Errorf("cannot create source folder: %w", err)
 	}
-	env := []string{"GIT_INDEX_FILE=" + to + ".index"}
+	env := []string{"GIT_INDEX_FILE=" + to + ".index"} // The index of the repository stays as it is.
 	if _, err := outputOf(ctx, dir, env, "git", "read-tree", commit); err != nil {
 		return err
 	}

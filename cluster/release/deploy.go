@@ -32,7 +32,9 @@ func Deploy(ctx context.Context, o Options, manifest string) error {
 	if err != nil {
 		return err
 	}
-	o.Platforms, o.PluginPlatforms = nil, []v1.Platform{{OS: runtime.GOOS, Architecture: runtime.GOARCH}}
+	thisMachine := v1.Platform{OS: runtime.GOOS, Architecture: runtime.GOARCH}
+	o.PluginPlatforms = []v1.Platform{thisMachine}
+	o.Platforms = nil
 	for _, architecture := range slices.Compact(slices.Sorted(strings.FieldsSeq(nodes))) {
 		o.Platforms = append(o.Platforms, v1.Platform{OS: "linux", Architecture: architecture})
 	}
@@ -40,8 +42,9 @@ func Deploy(ctx context.Context, o Options, manifest string) error {
 	if err != nil {
 		return err
 	}
+	version := filepath.Base(dir)
 	for _, p := range o.Packages {
-		tag, err := name.NewTag(strings.TrimSuffix(o.Registry, "/") + "/" + p.Name + ":" + filepath.Base(dir))
+		tag, err := name.NewTag(strings.TrimSuffix(o.Registry, "/") + "/" + p.Name + ":" + version)
 		if err != nil {
 			return fmt.Errorf("cannot name package %q: %w", p.Name, err)
 		}
@@ -59,6 +62,6 @@ func Deploy(ctx context.Context, o Options, manifest string) error {
 	if err != nil {
 		return err
 	}
-	o.report("%s\n\nNext: copy %s to your PATH as kubectl-terdut, and run kubectl terdut setup.", applied, filepath.Join(dir, o.pluginName(o.PluginPlatforms[0])))
+	o.report("%s\n\nNext: copy %s to your PATH as kubectl-terdut, and run kubectl terdut setup.", applied, filepath.Join(dir, o.pluginName(thisMachine)))
 	return nil
 }

@@ -20,10 +20,11 @@ import (
 // installDir has the manifests that packages cannot contain.
 const installDir = "package/install"
 
-// installFiles are the files in installDir that are part of an install manifest. They come first.
+// installFiles are the files in installDir that are part of an install manifest. They precede the
+// packages.
 var installFiles = []struct {
 	name string
-	// function that needs the file. Without one, all install manifests have it.
+	// function limits the file to Configurations that depend on this function. Empty means all.
 	function string
 }{
 	{name: "provider.yaml"},
@@ -58,9 +59,12 @@ spec:
 `
 )
 
-// Manifests returns an install manifest for each Configuration, by file name. It has the version of
-// each package, because Crossplane installs the latest version of a dependency and never updates it.
-// The source is the root of the repository, and the registry the one from which clusters pull.
+// Manifests returns an install manifest for each Configuration, by file name: install.yaml for
+// configuration-terdut, install-claims.yaml for configuration-terdut-claims, and so on. The source is
+// the root of the repository, and the registry is the one from which clusters pull.
+//
+// A manifest also installs each dependency with its version. Otherwise Crossplane would install the
+// latest version of a dependency, and never update it.
 func Manifests(source, registry, version string, packages []images.Package) (map[string][]byte, error) {
 	out := map[string][]byte{}
 	for _, c := range packages {

@@ -2,7 +2,9 @@ package release
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -32,11 +34,17 @@ func (b *builder) writeProvenance() error {
 		return err
 	}
 	for _, p := range b.Packages {
-		d, err := b.describeArtifact(p)
+		a, err := b.artifact(b.out, p)
+		if err != nil {
+			return fmt.Errorf("cannot read package %q: %w", p.Name, err)
+		}
+		d, err := partial.Descriptor(a)
 		if err != nil {
 			return fmt.Errorf("cannot compute digest of package %q: %w", p.Name, err)
 		}
-		subjects = append(subjects, d)
+		subjects = append(subjects, descriptor{
+			Name: images.Repository + "/" + p.Name, MediaType: string(d.MediaType), Digest: map[string]string{d.Digest.Algorithm: d.Digest.Hex},
+		})
 	}
 	slices.SortFunc(subjects, func(a, b descriptor) int { return cmp.Compare(a.Name, b.Name) })
 
@@ -73,8 +81,8 @@ type artifact interface {
 	partial.WithRawManifest
 }
 
-// artifact returns what a registry has after `crossplane xpkg push` with the files of a package in a
-// folder: the image of the only file, or an index of all images.
+// artifact reads the files of a package from a folder, and returns what `crossplane xpkg push` would
+// push: the image if there is one platform, and otherwise an index of all images.
 func (o *Options) artifact(dir string, p images.Package) (artifact, error) {
 	var index v1.ImageIndex = empty.Index
 	for _, platform := range o.platforms(p) {
@@ -82,25 +90,56 @@ func (o *Options) artifact(dir string, p images.Package) (artifact, error) {
 		if err != nil {
 			return nil, err
 		}
-		if img, err = images.Annotate(img); err != nil || len(o.platforms(p)) == 1 {
-			return img, err
+		if img, err = images.Annotate(img); err != nil {
+			return nil, err
+		}
+		if len(o.platforms(p)) == 1 {
+			return img, nil
 		}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &platform}})
 	}
 	return index, nil
 }
 
-// describeArtifact describes the artifact of a package.
-func (b *builder) describeArtifact(p images.Package) (descriptor, error) {
-	a, err := b.artifact(b.out, p)
+// writeChecksums writes the checksums of all files in a folder, in the format of sha256sum.
+func writeChecksums(dir string) error {
+	files, err := hashFiles(dir)
 	if err != nil {
-		return descriptor{}, err
+		return err
 	}
-	d, err := partial.Descriptor(a)
+	var sums []byte
+	for _, f := range files {
+		sums = fmt.Appendf(sums, "%s  %s\n", f.Digest["sha256"], f.Name)
+	}
+	return os.WriteFile(filepath.Join(dir, "checksums.txt"), sums, 0o644)
+}
+
+// A descriptor identifies a file or an image.
+type descriptor struct {
+	Name      string            `json:"name"`
+	MediaType string            `json:"mediaType,omitempty"`
+	Digest    map[string]string `json:"digest"`
+}
+
+// hashFiles returns the files in a folder, ordered by name.
+func hashFiles(dir string) ([]descriptor, error) {
+	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return descriptor{}, err
+		return nil, fmt.Errorf("cannot read release folder: %w", err)
 	}
-	return descriptor{
-		Name: images.Repository + "/" + p.Name, MediaType: string(d.MediaType), Digest: map[string]string{d.Digest.Algorithm: d.Digest.Hex},
-	}, nil
+	out := make([]descriptor, len(entries))
+	for i, e := range entries {
+		sum, err := hashFile(filepath.Join(dir, e.Name()))
+		if err != nil {
+			return nil, err
+		}
+		out[i] = descriptor{Name: e.Name(), Digest: map[string]string{"sha256": sum}}
+	}
+	return out, nil
+}
+
+// hashFile returns the SHA-256 of a file in hexadecimal.
+func hashFile(path string) (string, error) {
+	data, err := os.ReadFile(path)
+	return fmt.Sprintf("%x", sha256.Sum256(data)), err
 }

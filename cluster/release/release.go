@@ -8,7 +8,6 @@ package release
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"debug/buildinfo"
 	"encoding/json"
 	"errors"
@@ -56,7 +55,8 @@ func (o *Options) validate() error {
 		return errors.New("cannot build for no platform: name at least one, for example linux/amd64")
 	}
 	for i, p := range o.Platforms {
-		if !p.Equals(v1.Platform{OS: p.OS, Architecture: p.Architecture}) || p.OS == "" || p.Architecture == "" {
+		hasOtherFields := !p.Equals(v1.Platform{OS: p.OS, Architecture: p.Architecture})
+		if hasOtherFields || p.OS == "" || p.Architecture == "" {
 			return fmt.Errorf("cannot build for platform %q: name only operating system and architecture, for example linux/amd64", p.String())
 		}
 		if slices.ContainsFunc(o.Platforms[:i], p.Equals) {
@@ -64,19 +64,21 @@ func (o *Options) validate() error {
 		}
 	}
 	// The error does not quote the registry, which could contain a password.
-	if _, err := name.NewRepository(strings.TrimSuffix(o.Registry, "/")+"/package", name.StrictValidation); err != nil || strings.Contains(o.Registry, "//") {
+	_, err := name.NewRepository(strings.TrimSuffix(o.Registry, "/")+"/package", name.StrictValidation)
+	if err != nil || strings.Contains(o.Registry, "//") {
 		return errors.New("cannot use the registry: name only host and path, for example registry.example.org/mirror")
 	}
 	return nil
 }
 
+// A builder builds one release in a temporary folder.
 type builder struct {
 	Options
 
 	commit Commit
-	// source is the folder with the files of the commit, out the one for the files of the release.
-	source, cache, out string
-	// goVersion is the version of Go that compiled the programs.
+	// Folders for the files of the commit, for compiled programs, and for the files of the release.
+	checkout, cache, out string
+	// goVersion compiled the programs. compile sets it, and writeProvenance reports it.
 	goVersion string
 }
 
@@ -107,7 +109,7 @@ func Build(ctx context.Context, o Options) (string, error) {
 
 	b := &builder{
 		Options: o, commit: commit,
-		source: filepath.Join(tmp, "source"), cache: filepath.Join(tmp, "cache"), out: filepath.Join(tmp, commit.Version),
+		checkout: filepath.Join(tmp, "source"), cache: filepath.Join(tmp, "cache"), out: filepath.Join(tmp, commit.Version),
 	}
 	if err := b.build(ctx); err != nil {
 		return "", err
@@ -122,15 +124,17 @@ func Build(ctx context.Context, o Options) (string, error) {
 	return final, nil
 }
 
+// build writes all files of the release. Provenance and checksums come last, because they list the
+// other files.
 func (b *builder) build(ctx context.Context) error {
 	b.report("%s from commit %s", b.commit.Version, b.commit.ID)
 	if b.commit.Dirty {
 		b.report("uncommitted changes are ignored")
 	}
-	if err := Export(ctx, b.Source, b.commit.ID, b.source); err != nil {
+	if err := Export(ctx, b.Source, b.commit.ID, b.checkout); err != nil {
 		return err
 	}
-	if err := checkChangelog(b.source, b.commit); err != nil {
+	if err := checkChangelog(b.checkout, b.commit); err != nil {
 		return err
 	}
 	if err := os.Mkdir(b.out, 0o755); err != nil {
@@ -138,21 +142,21 @@ func (b *builder) build(ctx context.Context) error {
 	}
 	for _, p := range b.Packages {
 		for _, platform := range b.platforms(p) {
-			if err := b.pack(ctx, p, platform); err != nil {
+			if err := b.writePackage(ctx, p, platform); err != nil {
 				return err
 			}
 		}
 	}
 	for _, platform := range b.PluginPlatforms {
-		if err := b.plugin(ctx, platform); err != nil {
+		if err := b.writePlugin(ctx, platform); err != nil {
 			return err
 		}
 	}
-	manifests, err := Manifests(b.source, b.Registry, b.commit.Version, b.Packages)
+	manifests, err := Manifests(b.checkout, b.Registry, b.commit.Version, b.Packages)
 	if err != nil {
 		return err
 	}
-	renderFiles, err := RenderFiles(b.source, b.Registry, b.commit.Version, b.Packages)
+	renderFiles, err := RenderFiles(b.checkout, b.Registry, b.commit.Version, b.Packages)
 	if err != nil {
 		return err
 	}
@@ -165,15 +169,7 @@ func (b *builder) build(ctx context.Context) error {
 	if err := b.writeProvenance(); err != nil {
 		return err
 	}
-	files, err := hashFiles(b.out)
-	if err != nil {
-		return err
-	}
-	var sums bytes.Buffer
-	for _, f := range files {
-		fmt.Fprintf(&sums, "%s  %s\n", f.Digest["sha256"], f.Name)
-	}
-	return os.WriteFile(filepath.Join(b.out, "checksums.txt"), sums.Bytes(), 0o644)
+	return writeChecksums(b.out)
 }
 
 // platforms returns the platforms of a package. One without a program is built once.
@@ -193,10 +189,9 @@ func (o *Options) pluginName(platform v1.Platform) string {
 	return name
 }
 
-// pack writes the file of a package and the bill of materials of its program.
-func (b *builder) pack(ctx context.Context, p images.Package, platform v1.Platform) error {
-	i := &images.Builder{Source: b.source, Cache: b.cache, Platform: platform, Version: b.commit.Version}
-	img, err := i.Build(ctx, p)
+// writePackage writes the file of a package and the bill of materials of its program.
+func (b *builder) writePackage(ctx context.Context, p images.Package, platform v1.Platform) error {
+	img, err := b.imageBuilder(platform).Build(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -208,15 +203,14 @@ func (b *builder) pack(ctx context.Context, p images.Package, platform v1.Platfo
 	if p.Main == "" {
 		return nil
 	}
-	_, err = b.program(ctx, i, p, strings.TrimSuffix(file, ".xpkg"))
+	_, err = b.compile(ctx, p, platform, strings.TrimSuffix(file, ".xpkg"))
 	return err
 }
 
-// plugin writes the kubectl plugin for a platform, and its bill of materials.
-func (b *builder) plugin(ctx context.Context, platform v1.Platform) error {
-	i := &images.Builder{Source: b.source, Cache: b.cache, Platform: platform, Version: b.commit.Version}
+// writePlugin writes the kubectl plugin for a platform, and its bill of materials.
+func (b *builder) writePlugin(ctx context.Context, platform v1.Platform) error {
 	file := filepath.Join(b.out, b.pluginName(platform))
-	bin, err := b.program(ctx, i, b.Plugin, file)
+	bin, err := b.compile(ctx, b.Plugin, platform, file)
 	if err != nil {
 		return err
 	}
@@ -224,10 +218,13 @@ func (b *builder) plugin(ctx context.Context, platform v1.Platform) error {
 	return os.Rename(bin, file)
 }
 
-// program compiles a program, writes its bill of materials next to the given file, and returns its
-// path.
-func (b *builder) program(ctx context.Context, i *images.Builder, p images.Package, file string) (string, error) {
-	bin, err := i.Binary(ctx, p)
+func (b *builder) imageBuilder(platform v1.Platform) *images.Builder {
+	return &images.Builder{Source: b.checkout, Cache: b.cache, Platform: platform, Version: b.commit.Version}
+}
+
+// compile compiles a program and returns its path. It writes the bill of materials to file.cdx.json.
+func (b *builder) compile(ctx context.Context, p images.Package, platform v1.Platform, file string) (string, error) {
+	bin, err := b.imageBuilder(platform).Binary(ctx, p)
 	if err != nil {
 		return "", err
 	}
@@ -252,36 +249,6 @@ func (b *builder) program(ctx context.Context, i *images.Builder, p images.Packa
 
 func (o *Options) report(format string, args ...any) {
 	_, _ = fmt.Fprintf(o.Progress, format+"\n", args...)
-}
-
-// A descriptor identifies a file or an image.
-type descriptor struct {
-	Name      string            `json:"name"`
-	MediaType string            `json:"mediaType,omitempty"`
-	Digest    map[string]string `json:"digest"`
-}
-
-// hashFiles returns the files in a folder, ordered by name.
-func hashFiles(dir string) ([]descriptor, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read release folder: %w", err)
-	}
-	out := make([]descriptor, len(entries))
-	for i, e := range entries {
-		sum, err := hashFile(filepath.Join(dir, e.Name()))
-		if err != nil {
-			return nil, err
-		}
-		out[i] = descriptor{Name: e.Name(), Digest: map[string]string{"sha256": sum}}
-	}
-	return out, nil
-}
-
-// hashFile returns the SHA-256 of a file in hexadecimal.
-func hashFile(path string) (string, error) {
-	data, err := os.ReadFile(path)
-	return fmt.Sprintf("%x", sha256.Sum256(data)), err
 }
 
 // An object is a JSON object.

@@ -27,18 +27,21 @@ func RenderFiles(source, registry, version string, packages []images.Package) (m
 		}
 	}
 	files := os.DirFS(filepath.Join(source, "package"))
-	for folder, target := range map[string]func(name string) string{
-		"crds":                       func(string) string { return "crds.yaml" },
-		"configuration/compositions": func(name string) string { return strings.TrimSuffix(name, ".yaml") + "-composition.yaml" },
-		"configuration/definitions":  func(name string) string { return strings.TrimSuffix(name, "s.yaml") + "-xrd.yaml" },
-	} {
+	for _, folder := range []string{"crds", "configuration/compositions", "configuration/definitions"} {
 		names, _ := fs.Glob(files, folder+"/*.yaml") // The pattern is valid.
 		for _, name := range names {
 			document, err := fs.ReadFile(files, name)
 			if err != nil {
 				return nil, fmt.Errorf("cannot read file of a package: %w", err)
 			}
-			add(target(path.Base(name)), document)
+			switch path.Base(folder) {
+			case "crds":
+				add("crds.yaml", document)
+			case "compositions": // The source is KIND.yaml.
+				add(strings.TrimSuffix(path.Base(name), ".yaml")+"-composition.yaml", document)
+			case "definitions": // The source has the plural: KINDs.yaml.
+				add(strings.TrimSuffix(path.Base(name), "s.yaml")+"-xrd.yaml", document)
+			}
 		}
 	}
 	return out, nil

@@ -16,8 +16,7 @@ import (
 // billOfMaterials returns a CycloneDX 1.6 bill of materials (https://cyclonedx.org/docs/1.6/json/)
 // of a program. It lists the modules that are linked into the program, and the standard library.
 func billOfMaterials(p images.Package, c Commit, info *debug.BuildInfo, sha256 string) (object, error) {
-	type module struct{ name, version, sum string }
-	modules := []module{{name: "stdlib", version: strings.TrimPrefix(info.GoVersion, "go")}}
+	modules := []*debug.Module{{Path: "stdlib", Version: strings.TrimPrefix(info.GoVersion, "go")}}
 	for _, m := range info.Deps {
 		if m.Replace != nil {
 			m = m.Replace
@@ -28,17 +27,17 @@ func billOfMaterials(p images.Package, c Commit, info *debug.BuildInfo, sha256 s
 		if m.Sum == "" {
 			return nil, fmt.Errorf("module %s has no checksum: it comes from a folder and not from a module proxy", m.Path)
 		}
-		modules = append(modules, module{name: m.Path, version: m.Version, sum: m.Sum})
+		modules = append(modules, m)
 	}
-	slices.SortFunc(modules, func(a, b module) int { return cmp.Compare(a.name, b.name) })
+	slices.SortFunc(modules, func(a, b *debug.Module) int { return cmp.Compare(a.Path, b.Path) })
 
 	var components []object
 	var dependsOn []string
 	for _, m := range modules {
-		purl := packageURL(m.name, m.version)
-		o := object{"type": "library", "bom-ref": purl, "name": m.name, "version": m.version, "purl": purl}
-		if m.sum != "" {
-			o["properties"] = []object{{"name": "golang:go.sum", "value": m.sum}}
+		purl := packageURL(m.Path, m.Version)
+		o := object{"type": "library", "bom-ref": purl, "name": m.Path, "version": m.Version, "purl": purl}
+		if m.Sum != "" {
+			o["properties"] = []object{{"name": "golang:go.sum", "value": m.Sum}}
 		}
 		components, dependsOn = append(components, o), append(dependsOn, purl)
 	}
