@@ -15,6 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+// This file has the timed steps that the scenarios share: create objects, wait for a condition, and
+// delete them.
+
 const pollInterval = 50 * time.Millisecond
 
 func newObject(gvk schema.GroupVersionKind, namespace, name string, spec map[string]any) *unstructured.Unstructured {
@@ -54,8 +57,8 @@ func (b *bench) createAll(ctx context.Context, objects []*unstructured.Unstructu
 	}
 	throttled := 0
 	for _, o := range objects {
-		if conditionStatus(o, "Responsive") == string(metav1.ConditionFalse) {
-			throttled++
+		if hasCondition(o, "Responsive", metav1.ConditionFalse) {
+			throttled++ // Crossplane's circuit breaker is open for this object.
 		}
 	}
 	b.rowf(fmt.Sprintf("%d %ss created at once, until all are Ready", len(objects), objects[0].GetKind()), "%.1f s", took.Seconds())
@@ -69,7 +72,7 @@ func (b *bench) waitFor(ctx context.Context, objects []*unstructured.Unstructure
 	for _, o := range objects {
 		err := wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
 			err := b.cache.Get(ctx, client.ObjectKeyFromObject(o), o)
-			return conditionStatus(o, condition) == string(status), client.IgnoreNotFound(err)
+			return hasCondition(o, condition, status), client.IgnoreNotFound(err)
 		})
 		if err != nil {
 			return fmt.Errorf("%s %q does not have %s=%s: %w", o.GetKind(), o.GetName(), condition, status, err)
@@ -100,10 +103,21 @@ func (b *bench) deleteAll(ctx context.Context, namespace string, kinds ...schema
 	return nil
 }
 
-func conditionStatus(u *unstructured.Unstructured, condition string) string {
-	return string((&composed.Unstructured{Unstructured: *u}).GetCondition(xpv2.ConditionType(condition)).Status)
+func hasCondition(u *unstructured.Unstructured, condition string, status metav1.ConditionStatus) bool {
+	c := (&composed.Unstructured{Unstructured: *u}).GetCondition(xpv2.ConditionType(condition))
+	return string(c.Status) == string(status)
 }
 
-func median(d []time.Duration) time.Duration {
-	return slices.Sorted(slices.Values(d))[len(d)/2]
+// median repeats a measurement and returns its median.
+func median(measure func(repetition int) (time.Duration, error)) (time.Duration, error) {
+	var took []time.Duration
+	for i := range repetitions {
+		d, err := measure(i)
+		if err != nil {
+			return 0, err
+		}
+		took = append(took, d)
+	}
+	slices.Sort(took)
+	return took[repetitions/2], nil
 }

@@ -18,7 +18,11 @@ import (
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/cluster/local"
 )
+
+// This file has the four scenarios: tenants, databases, servers and contracts. Each runs in its own
+// namespace, and adds rows to the table of results.
 
 const (
 	// repetitions is how often a measurement of a single object is repeated.
@@ -30,6 +34,10 @@ const (
 	secretKey  = "password"
 )
 
+func newSecret(ns, name, password string) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, StringData: map[string]string{secretKey: password}}
+}
+
 // tenants creates single Tenants, then many at once, and deletes them.
 func (b *bench) tenants(ctx context.Context, ns string) error {
 	tenant := func(name string, i int) *unstructured.Unstructured {
@@ -37,15 +45,11 @@ func (b *bench) tenants(ctx context.Context, ns string) error {
 			"extensions": []any{map[string]any{"name": "pgcrypto"}}, "deletionPolicy": "Delete",
 		})
 	}
-	var took []time.Duration
-	for i := range repetitions {
-		d, err := b.create(ctx, tenant("single", i))
-		if err != nil {
-			return err
-		}
-		took = append(took, d)
+	took, err := median(func(i int) (time.Duration, error) { return b.create(ctx, tenant("single", i)) })
+	if err != nil {
+		return err
 	}
-	b.rowf("1 Tenant created, until it is Ready", "%.1f s (median of %d)", median(took).Seconds(), repetitions)
+	b.rowf("1 Tenant created, until it is Ready", "%.1f s (median of %d)", took.Seconds(), repetitions)
 
 	objects := make([]*unstructured.Unstructured, b.Tenants)
 	for i := range objects {
@@ -60,11 +64,11 @@ func (b *bench) tenants(ctx context.Context, ns string) error {
 // databases creates PGDatabases at once, measures the provider while nothing changes, and deletes
 // them.
 func (b *bench) databases(ctx context.Context, ns string) error {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: secretName}, StringData: map[string]string{secretKey: rand.Text()}}
+	secret := newSecret(ns, secretName, rand.Text())
 	objects := make([]*unstructured.Unstructured, b.Databases)
 	for i := range objects {
 		name := fmt.Sprintf("database-%d", i)
-		secret.StringData[name] = name
+		secret.StringData[name] = name // The login check reads the user name from this key.
 		objects[i] = newObject(postgresqlv1alpha1.PGDatabaseGroupVersionKind, ns, name, map[string]any{
 			"providerConfigRef": map[string]any{"kind": "ClusterProviderConfig", "name": "default"},
 			"forProvider": map[string]any{
@@ -91,20 +95,18 @@ func (b *bench) databases(ctx context.Context, ns string) error {
 
 // idle measures the provider while it polls PGDatabases that do not change.
 func (b *bench) idle(ctx context.Context) error {
-	var from, to usage
-	polled := func(ctx context.Context) (done bool, err error) {
-		to, err = b.usage(ctx)
-		return to.reconciles-from.reconciles >= float64(idlePolls*b.Databases), err
+	start, err := b.usage(ctx)
+	if err != nil {
+		return err
 	}
-	// The first round is a warm-up, because it can include the last writes of the creation.
-	for range 2 {
-		var err error
-		if from, err = b.usage(ctx); err != nil {
-			return err
-		}
-		if err := wait.PollUntilContextCancel(ctx, time.Second, false, polled); err != nil {
-			return err
-		}
+	// The first polls are not measured, because they can include the last writes of the creation.
+	from, err := b.usageAfterPolls(ctx, start)
+	if err != nil {
+		return err
+	}
+	to, err := b.usageAfterPolls(ctx, from)
+	if err != nil {
+		return err
 	}
 	n := to.reconciles - from.reconciles
 	b.rowf(fmt.Sprintf("%d idle PGDatabases: SQL statements per reconcile", b.Databases), "%.2f", (to.statements-from.statements)/n)
@@ -114,13 +116,20 @@ func (b *bench) idle(ctx context.Context) error {
 	return nil
 }
 
+// usageAfterPolls returns the usage after the provider has polled each PGDatabase idlePolls more times.
+func (b *bench) usageAfterPolls(ctx context.Context, start usage) (current usage, err error) {
+	err = wait.PollUntilContextCancel(ctx, time.Second, false, func(ctx context.Context) (done bool, err error) {
+		current, err = b.usage(ctx)
+		return current.reconciles-start.reconciles >= float64(idlePolls*b.Databases), err
+	})
+	return current, err
+}
+
 // servers creates TerdutServers at once and deletes them.
 func (b *bench) servers(ctx context.Context, ns string) error {
 	const role = "bench_oncall"
 	password := rand.Text()
-	if err := b.product.Client.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: secretName}, StringData: map[string]string{secretKey: password},
-	}); err != nil {
+	if err := b.product.Client.Create(ctx, newSecret(ns, secretName, password)); err != nil {
 		return err
 	}
 	pg := b.product.Plane.Postgres
@@ -182,45 +191,36 @@ func newTeams(server, n int) []any {
 // contracts measures how long a change of Secrets takes to reach the status of their
 // SecretContracts.
 func (b *bench) contracts(ctx context.Context, ns string) error {
-	const key = "password"
-	secret := func(i int, value string) *corev1.Secret {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("secret-%d", i)}, StringData: map[string]string{key: value}}
-	}
+	// The first contracts are changed one at a time, the others all at once. All begin as violated.
 	contracts := make([]*unstructured.Unstructured, repetitions+b.Contracts)
 	for i := range contracts {
+		secret := newSecret(ns, fmt.Sprintf("secret-%d", i), "x")
 		contracts[i] = newObject(terdutv1alpha1.SecretContractGroupVersionKind, ns, fmt.Sprintf("contract-%d", i), map[string]any{
-			"secretRef": map[string]any{"name": fmt.Sprintf("secret-%d", i)}, "requiredKeys": []any{map[string]any{"name": key, "minLength": int64(4)}},
+			"secretRef": map[string]any{"name": secret.Name}, "requiredKeys": []any{map[string]any{"name": secretKey, "minLength": int64(4)}},
 		})
-		if err := b.product.Client.Create(ctx, secret(i, "x")); err != nil {
-			return err
-		}
-		if err := b.product.Client.Create(ctx, contracts[i]); err != nil {
+		if err := local.Create(ctx, b.product.Client, secret, contracts[i]); err != nil {
 			return err
 		}
 	}
 	if err := b.waitFor(ctx, contracts, string(secretsv1alpha1.TypeSatisfied), metav1.ConditionFalse); err != nil {
 		return err
 	}
-	// change fixes the Secrets of some contracts.
+	// change fixes the Secrets of contracts[from:to], and returns the time until all are satisfied.
 	change := func(from, to int) (time.Duration, error) {
 		start := time.Now()
 		for i := from; i < to; i++ {
-			if err := b.product.Client.Update(ctx, secret(i, "long enough")); err != nil {
+			if err := b.product.Client.Update(ctx, newSecret(ns, fmt.Sprintf("secret-%d", i), "long enough")); err != nil {
 				return 0, err
 			}
 		}
 		err := b.waitFor(ctx, contracts[from:to], string(secretsv1alpha1.TypeSatisfied), metav1.ConditionTrue)
 		return time.Since(start), err
 	}
-	var took []time.Duration
-	for i := range repetitions {
-		d, err := change(i, i+1)
-		if err != nil {
-			return err
-		}
-		took = append(took, d)
+	took, err := median(func(i int) (time.Duration, error) { return change(i, i+1) })
+	if err != nil {
+		return err
 	}
-	b.rowf("1 Secret changed, until its SecretContract shows it", "%.2f s (median of %d)", median(took).Seconds(), repetitions)
+	b.rowf("1 Secret changed, until its SecretContract shows it", "%.2f s (median of %d)", took.Seconds(), repetitions)
 	d, err := change(repetitions, len(contracts))
 	if err != nil {
 		return err

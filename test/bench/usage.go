@@ -35,6 +35,7 @@ type usage struct {
 	memory float64
 }
 
+// usage reads the metrics of the provider and of the API server, and the statistics of PostgreSQL.
 func (b *bench) usage(ctx context.Context) (u usage, err error) {
 	var provider string
 	for _, i := range b.product.Runtime.Instances() {

@@ -26,15 +26,21 @@ import (
 // An environment is a control plane whose provider reaches its servers through proxies. Crossplane,
 // External Secrets and this command connect directly.
 type environment struct {
-	product     *product.Product
-	injector    *injector
-	api         *httpProxy
-	watch       client.WithWatch
+	product  *product.Product
+	injector *injector
+	watcher  client.WithWatch
+	// api is the proxy of the API server, which the first start of the provider creates.
+	api *httpProxy
+	// waitTimeout limits each call of waitUntil.
 	waitTimeout time.Duration
 }
 
+// startEnvironment starts the product with a proxy for the API server. The caller must then call
+// proxyServers, which adds the other proxies and the watcher.
 func startEnvironment(ctx context.Context, waitTimeout time.Duration) (*environment, error) {
-	env := &environment{injector: newInjector(), waitTimeout: waitTimeout}
+	env := &environment{waitTimeout: waitTimeout}
+	killProvider := func() { _ = env.product.Runtime.Kill(product.Provider) } // It fails only if the provider is not running.
+	env.injector = &injector{kill: killProvider, operations: map[string]*progress{}, down: map[server]outage{}}
 	var err error
 	env.product, err = product.Start(ctx, product.Options{
 		// Each Tenant changes many times within seconds, which Crossplane would throttle.
@@ -61,21 +67,19 @@ func (env *environment) proxyAPIServer(cfg *rest.Config) (err error) {
 // proxyServers changes the provider configs to use proxies, which run until the process ends.
 // Applications and External Secrets keep the addresses of the servers.
 func (env *environment) proxyServers(ctx context.Context) error {
-	env.injector.kill = func() {
-		_ = env.product.Runtime.Kill(product.Provider) // It fails only if the provider is not running.
-	}
 	pg, bao := env.product.Plane.Postgres, env.product.Plane.OpenBao
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
 	}
-	go (&pgProxy{injector: env.injector, target: net.JoinHostPort(pg.HostAddr, strconv.Itoa(pg.Port))}).accept(l)
+	sql := &pgProxy{injector: env.injector, target: net.JoinHostPort(pg.HostAddr, strconv.Itoa(pg.Port))}
+	go sql.accept(l)
 	kv, err := newHTTPProxy(env.injector, serverKV, &rest.Config{Host: bao.Address}, kvWrite)
 	if err != nil {
 		return err
 	}
 	kv.Start()
-	if env.watch, err = client.NewWithWatch(env.product.Plane.Config(), client.Options{Scheme: env.product.Client.Scheme()}); err != nil {
+	if env.watcher, err = client.NewWithWatch(env.product.Plane.Config(), client.Options{Scheme: env.product.Client.Scheme()}); err != nil {
 		return fmt.Errorf("cannot create client: %w", err)
 	}
 	port := l.Addr().(*net.TCPAddr).Port
@@ -92,11 +96,13 @@ func (env *environment) configure(ctx context.Context, pc resource.ProviderConfi
 		return fmt.Errorf("cannot change provider config: %w", err)
 	}
 	return env.waitUntil(ctx, func(ctx context.Context) error {
-		err := env.product.Client.Get(ctx, client.ObjectKeyFromObject(pc), pc)
+		if err := env.product.Client.Get(ctx, client.ObjectKeyFromObject(pc), pc); err != nil {
+			return err
+		}
 		if c := pc.GetCondition(postgresqlv1alpha1.TypeHealthy); c.Status != corev1.ConditionTrue || c.ObservedGeneration != pc.GetGeneration() {
 			return fmt.Errorf("a provider config is not healthy: %s %s", c.Reason, c.Message)
 		}
-		return err
+		return nil
 	})
 }
 

@@ -21,6 +21,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
+// This file reads what really exists for the Tenant of a namespace: on the API server, on PostgreSQL
+// and in OpenBao. It connects directly, so injected faults do not affect it.
+
 // registry is the database with the provider's ownership registry.
 const registry = "terdut"
 
@@ -30,25 +33,26 @@ var composedKinds = []schema.GroupVersionKind{
 	{Group: "external-secrets.io", Version: "v1", Kind: "ExternalSecret"}, corev1.SchemeGroupVersion.WithKind("Secret"),
 }
 
-// countComposed returns the number of objects in a namespace by kind, without zeros.
-func (env *environment) countComposed(ctx context.Context, ns string) (map[string]int, error) {
-	n := map[string]int{}
+// verifyObjects returns an error unless a namespace has the wanted number of objects of each kind.
+func (env *environment) verifyObjects(ctx context.Context, ns string, want int) error {
 	for _, gvk := range composedKinds {
 		l := &unstructured.UnstructuredList{}
 		l.SetGroupVersionKind(gvk)
 		if err := env.product.Client.List(ctx, l, client.InNamespace(ns)); err != nil {
-			return nil, fmt.Errorf("cannot list %s: %w", gvk.Kind, err)
+			return fmt.Errorf("cannot list %s: %w", gvk.Kind, err)
 		}
-		if len(l.Items) > 0 {
-			n[gvk.GroupKind().String()] = len(l.Items)
+		if len(l.Items) != want {
+			return fmt.Errorf("found %d objects of kind %s, want %d", len(l.Items), gvk.Kind, want)
 		}
 	}
-	return n, nil
+	return nil
 }
 
 // external is what exists for a namespace on PostgreSQL and OpenBao. It contains no secret values.
 type external struct {
-	Databases, Roles, Rows, KVSecrets []string
+	Databases, Roles, KVSecrets []string
+	// Rows of the ownership registry, with their columns separated by spaces.
+	Rows []string
 	// Version is the current version of the KV secret, and Versions the number of versions.
 	Version, Versions string
 	KVOwner           string
@@ -110,17 +114,22 @@ func (env *environment) query(ctx context.Context, database, sql string, args ..
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
-// verifyNothingLeft returns an error if anything is left in a namespace or on the servers.
-func (env *environment) verifyNothingLeft(ctx context.Context, ns string) error {
+// verifyServers returns an error unless PostgreSQL and OpenBao have exactly what is wanted for a
+// namespace.
+func (env *environment) verifyServers(ctx context.Context, ns string, want *external) error {
 	got, err := env.external(ctx, ns)
 	if err != nil {
 		return err
 	}
-	composed, err := env.countComposed(ctx, ns)
-	if err != nil {
-		return err
+	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+		return fmt.Errorf("servers differ: -want +got:\n%s", diff)
 	}
-	return errors.Join(verifyEqual("servers", &external{}, got), verifyEqual("objects", map[string]int{}, composed))
+	return nil
+}
+
+// verifyNothingLeft returns an error if anything is left in a namespace or on the servers.
+func (env *environment) verifyNothingLeft(ctx context.Context, ns string) error {
+	return errors.Join(env.verifyServers(ctx, ns, &external{}), env.verifyObjects(ctx, ns, 0))
 }
 
 // password returns the password in the Tenant's KV secret. It must not be printed.
@@ -156,18 +165,10 @@ func (env *environment) login(ctx context.Context, database, user, password stri
 	c, err := pgx.ConnectConfig(ctx, cfg)
 	if err != nil {
 		code := "" // The error itself may quote the password.
-		if e := (*pgconn.PgError)(nil); errors.As(err, &e) {
+		if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 			code = e.Code
 		}
 		return fmt.Errorf("cannot log in to PostgreSQL as %q: SQLSTATE %q", user, code)
 	}
 	return c.Close(ctx)
-}
-
-// verifyEqual returns an error with the difference, or nil if there is none.
-func verifyEqual(what string, want, got any) error {
-	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
-		return fmt.Errorf("%s differ: -want +got:\n%s", what, diff)
-	}
-	return nil
 }

@@ -19,7 +19,9 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 )
 
-// An httpProxy forwards requests and injects faults.
+// An httpProxy is between the provider and OpenBao or the API server. It asks the injector for each
+// request whether to forward it or to inject a fault. A panic with http.ErrAbortHandler is how a
+// handler aborts a request without a response.
 type httpProxy struct {
 	*httptest.Server
 
@@ -62,7 +64,7 @@ func (p *httpProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p.forward.ServeHTTP(w, r)
 	case faultDown:
 		if p.server == serverAPI && write != "" {
-			go p.CloseClientConnections() // It waits for this request to end.
+			go p.CloseClientConnections() // In a goroutine, because it waits for this request to end.
 		}
 		panic(http.ErrAbortHandler)
 	case faultSealed:
@@ -74,7 +76,9 @@ func (p *httpProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case faultConflict:
 		p.fail(w, http.StatusConflict, "the object has been modified; please apply your changes to the latest version and try again")
 	default:
-		p.injector.interrupt(f, func() { p.forward.ServeHTTP(httptest.NewRecorder(), r.WithContext(context.WithoutCancel(r.Context()))) })
+		// The server must receive the request even if the provider no longer waits for it.
+		detached := r.WithContext(context.WithoutCancel(r.Context()))
+		p.injector.interrupt(f, func() { p.forward.ServeHTTP(httptest.NewRecorder(), detached) })
 		panic(http.ErrAbortHandler)
 	}
 }

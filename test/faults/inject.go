@@ -7,6 +7,10 @@ import (
 	"time"
 )
 
+// This file decides which requests of the provider fail. The proxies call faultOf for each request.
+// Each namespace has one Tenant, and one operation on it at a time, such as its creation. begin plans
+// a fault at one write of this operation, and faultOf returns the fault when that write arrives.
+
 type server string
 
 const (
@@ -95,7 +99,7 @@ type progress struct {
 	injection injection
 	injected  bool
 	writes    []point
-	last      time.Time
+	lastWrite time.Time
 }
 
 type outage struct {
@@ -103,15 +107,11 @@ type outage struct {
 	until time.Time
 }
 
-func newInjector() *injector {
-	return &injector{operations: map[string]*progress{}, down: map[server]outage{}}
-}
-
 // begin starts an operation in a namespace.
 func (i *injector) begin(ns string, inj injection) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.operations[ns] = &progress{injection: inj, last: time.Now()}
+	i.operations[ns] = &progress{injection: inj, lastWrite: time.Now()}
 }
 
 // state returns the progress of the current operation in a namespace.
@@ -123,14 +123,15 @@ func (i *injector) state(ns string) progress {
 	return p
 }
 
-// faultOf counts a write and returns the fault of the request, if any. A read has an empty write, and
-// a request for no Tenant has an empty namespace.
+// faultOf counts a write and returns the fault of the request, or "" for none. write describes the
+// request, such as "ALTER ROLE", and is empty for a read. ns is empty if the request is for no Tenant.
 func (i *injector) faultOf(srv server, ns, write string) fault {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	var ongoing fault
-	if o := i.down[srv]; time.Now().Before(o.until) && (write != "" || o.fault != faultReadOnly) {
-		ongoing = o.fault
+	ongoing := i.down[srv].fault
+	isOver := !time.Now().Before(i.down[srv].until)
+	if isOver || (ongoing == faultReadOnly && write == "") {
+		ongoing = ""
 	}
 	op, ok := i.operations[ns]
 	if !ok || write == "" {
@@ -142,7 +143,7 @@ func (i *injector) faultOf(srv server, ns, write string) fault {
 			p.n++
 		}
 	}
-	op.writes, op.last = append(op.writes, p), time.Now()
+	op.writes, op.lastWrite = append(op.writes, p), time.Now()
 	if op.injected || op.injection.point != p {
 		return ongoing
 	}

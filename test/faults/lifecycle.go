@@ -26,8 +26,8 @@ const (
 var operations = []operation{opCreate, opUpdate, opRotate, opDelete}
 
 const (
-	// settleTime is how long nothing is written before an operation counts as finished.
-	settleTime = 400 * time.Millisecond
+	// quietPeriod is how long nothing is written before an operation counts as finished.
+	quietPeriod = 400 * time.Millisecond
 	// tenantName is the name of the only Tenant of each namespace.
 	tenantName = "t"
 )
@@ -42,31 +42,44 @@ type lifecycle struct {
 	uid             string
 	connectionLimit int
 	extensions      []string
-	// passwords of all rotations. They must not be printed.
+	// passwords[n] is the password after n rotations. They must not be printed.
 	passwords []string
 	rotations int
 }
 
-// run performs one operation and checks its outcome.
+// run performs the operation of a trial with its fault, and returns all violations.
 func (l *lifecycle) run(ctx context.Context, t trial) result {
 	l.injector.begin(l.ns, t.injection)
-	err := l.begin(ctx, t.op)
-	if err == nil {
-		err = l.end(ctx, t.op)
-	}
-	if err == nil {
-		err = l.waitUntil(ctx, func(context.Context) error {
-			if time.Since(l.injector.state(l.ns).last) < settleTime {
-				return errors.New("the provider is still writing")
-			}
-			return nil
-		})
-	}
+	err := l.perform(ctx, t.op)
 	res := result{trial: t, injected: l.injector.state(l.ns).injected, violations: l.observer.takeViolations(l.passwords)}
 	if err != nil {
 		res.violations = append(res.violations, err.Error())
 	}
 	return res
+}
+
+// perform starts an operation, verifies its outcome, and waits until the provider stops writing.
+func (l *lifecycle) perform(ctx context.Context, op operation) error {
+	if err := l.begin(ctx, op); err != nil {
+		return err
+	}
+	finished, verify := l.ready, l.verifyState
+	if op == opDelete {
+		finished = l.deleted
+		verify = func(ctx context.Context) error { return l.verifyNothingLeft(ctx, l.ns) }
+	}
+	if err := l.waitUntil(ctx, finished); err != nil {
+		return err
+	}
+	if err := verify(ctx); err != nil {
+		return err
+	}
+	return l.waitUntil(ctx, func(context.Context) error {
+		if time.Since(l.injector.state(l.ns).lastWrite) < quietPeriod {
+			return errors.New("the provider is still writing")
+		}
+		return nil
+	})
 }
 
 func (l *lifecycle) tenant() *unstructured.Unstructured {
@@ -77,7 +90,7 @@ func (l *lifecycle) tenant() *unstructured.Unstructured {
 	return u
 }
 
-// begin starts an operation.
+// begin starts an operation, and updates the expected state.
 func (l *lifecycle) begin(ctx context.Context, op operation) error {
 	u := l.tenant()
 	var err error
@@ -103,30 +116,17 @@ func (l *lifecycle) begin(ctx context.Context, op operation) error {
 	return nil
 }
 
-// end waits until an operation is finished and checks the servers.
-func (l *lifecycle) end(ctx context.Context, op operation) error {
-	if op != opDelete {
-		if err := l.waitUntil(ctx, l.ready); err != nil {
-			return err
-		}
-		return l.verifyState(ctx)
+// deleted returns an error unless the Tenant and its composed resources are gone.
+func (l *lifecycle) deleted(ctx context.Context) error {
+	u := l.tenant()
+	err := l.product.Client.Get(ctx, client.ObjectKeyFromObject(u), u)
+	if err == nil {
+		return fmt.Errorf("the Tenant still exists: %v", conditionsOf(u))
 	}
-	if err := l.waitUntil(ctx, func(ctx context.Context) error {
-		u := l.tenant()
-		if err := l.product.Client.Get(ctx, client.ObjectKeyFromObject(u), u); client.IgnoreNotFound(err) != nil {
-			return err
-		} else if err == nil {
-			return fmt.Errorf("the Tenant still exists: %v", conditionsOf(u))
-		}
-		composed, err := l.countComposed(ctx, l.ns)
-		if err != nil {
-			return err
-		}
-		return verifyEqual("objects", map[string]int{}, composed)
-	}); err != nil {
+	if client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	return l.verifyNothingLeft(ctx, l.ns)
+	return l.verifyObjects(ctx, l.ns, 0)
 }
 
 // ready returns an error unless the Tenant reports Ready for its current spec.
@@ -145,36 +145,32 @@ func (l *lifecycle) ready(ctx context.Context) error {
 }
 
 // verifyState returns an error unless everything exists exactly once, matches the spec, and the
-// current password works. It remembers that password to check the next rotation.
+// current password works.
 func (l *lifecycle) verifyState(ctx context.Context) error {
-	got, err := l.external(ctx, l.ns)
-	if err != nil {
-		return err
-	}
 	version, database := strconv.Itoa(l.rotations+1), l.ns+"_"+tenantName
-	errs := []error{verifyEqual("servers", &external{
+	want := &external{
 		Databases: []string{database}, Roles: []string{database}, KVSecrets: []string{tenantName},
 		Rows: []string{
 			"database " + database + " created " + l.uid + " Delete ",
 			"role " + database + " created " + l.uid + " Delete " + version,
 		},
 		Version: version, Versions: version, KVOwner: l.uid, ConnectionLimits: []string{strconv.Itoa(l.connectionLimit)}, Extensions: l.extensions,
-	}, got)}
+	}
+	return errors.Join(l.verifyServers(ctx, l.ns, want), l.verifyObjects(ctx, l.ns, 1), l.verifyPassword(ctx, database))
+}
 
-	composed, err := l.countComposed(ctx, l.ns)
-	errs = append(errs, err, verifyEqual("objects", map[string]int{
-		"PGDatabase.postgresql.terdut.ryuvia.com": 1, "BaoSecret.openbao.terdut.ryuvia.com": 1, "ExternalSecret.external-secrets.io": 1, "Secret": 1,
-	}, composed))
-
+// verifyPassword returns an error unless the current password works and the previous one does not.
+// It remembers the password for the next operations. The role has the name of the database.
+func (l *lifecycle) verifyPassword(ctx context.Context, database string) error {
 	data, err := l.secret(ctx, l.ns)
 	if err != nil {
-		return errors.Join(append(errs, err)...)
+		return err
 	}
 	stored, err := l.password(ctx, l.ns)
 	if err != nil {
-		return errors.Join(append(errs, err)...)
+		return err
 	}
-	errs = append(errs, l.login(ctx, database, database, stored))
+	errs := []error{l.login(ctx, database, database, stored)}
 	if stored != string(data["password"]) {
 		errs = append(errs, errors.New("the Secret does not have the password of the KV secret"))
 	}
@@ -184,8 +180,11 @@ func (l *lifecycle) verifyState(ctx context.Context) error {
 	if l.passwords[l.rotations] != stored {
 		errs = append(errs, errors.New("the password changed without a rotation"))
 	}
-	if l.rotations > 0 && (stored == l.passwords[l.rotations-1] || l.login(ctx, database, database, l.passwords[l.rotations-1]) == nil) {
-		errs = append(errs, errors.New("the previous password still works after a rotation"))
+	if l.rotations > 0 {
+		previous := l.passwords[l.rotations-1]
+		if stored == previous || l.login(ctx, database, database, previous) == nil {
+			errs = append(errs, errors.New("the previous password still works after a rotation"))
+		}
 	}
 	return errors.Join(errs...)
 }

@@ -6,7 +6,8 @@
 // the Tenant must recover: everything exists exactly once and matches the spec, or nothing is left
 // after a deletion. Conditions must always be accurate, and no status may contain a password.
 //
-// The faults are injected by proxies between the provider and its servers.
+// Proxies between the provider and its servers inject the faults (http.go, postgres.go), when the
+// injector tells them to (inject.go). runner.go plans the faults, and lifecycle.go checks a Tenant.
 package main
 
 import (
@@ -54,9 +55,8 @@ func (c *cli) run(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
+// inject returns an error if a Tenant did not recover from a fault.
 func (c *cli) inject(ctx context.Context, env *environment, out io.Writer) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	if err := env.proxyServers(ctx); err != nil {
 		return err
 	}

@@ -34,32 +34,36 @@ type observer struct {
 
 	mu         sync.Mutex
 	violations []string
-	statuses   map[string]bool
+	// statuses has each observed status as JSON. They are searched for passwords later, when the
+	// caller of takeViolations knows the passwords.
+	statuses map[string]bool
 }
 
 // observe checks a namespace until the context ends.
 func (env *environment) observe(ctx context.Context, ns string) *observer {
 	o := &observer{environment: env, statuses: map[string]bool{}}
 	for _, gvk := range observedKinds {
-		go func() {
-			l := &unstructured.UnstructuredList{}
-			l.SetGroupVersionKind(gvk)
-			// The API server ends watches from time to time. A new one starts with all existing
-			// objects.
-			for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
-				events, err := env.watch.Watch(ctx, l, client.InNamespace(ns))
-				if err != nil {
-					continue
-				}
-				for e := range events.ResultChan() {
-					if u, ok := e.Object.(*unstructured.Unstructured); ok {
-						o.check(ctx, u)
-					}
-				}
-			}
-		}()
+		go o.watch(ctx, ns, gvk)
 	}
 	return o
+}
+
+// watch checks each change of the objects of a kind. The API server ends watches from time to time.
+// The next watch then starts with all existing objects.
+func (o *observer) watch(ctx context.Context, ns string, gvk schema.GroupVersionKind) {
+	l := &unstructured.UnstructuredList{}
+	l.SetGroupVersionKind(gvk)
+	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
+		events, err := o.watcher.Watch(ctx, l, client.InNamespace(ns))
+		if err != nil {
+			continue
+		}
+		for e := range events.ResultChan() {
+			if u, ok := e.Object.(*unstructured.Unstructured); ok {
+				o.check(ctx, u)
+			}
+		}
+	}
 }
 
 // takeViolations returns and forgets the violations so far. A status with one of the passwords is a
@@ -103,29 +107,34 @@ func (o *observer) check(ctx context.Context, u *unstructured.Unstructured) {
 	}
 }
 
-// checkReady verifies that the Secret of a Tenant works while the Tenant is Ready. An outdated
-// state is not checked.
-func (o *observer) checkReady(ctx context.Context, u *unstructured.Unstructured) {
+// checkReady verifies that the Secret of a Ready Tenant works. A failed login is not a violation if
+// the Tenant has changed in the meantime, because the Tenant may no longer be Ready.
+func (o *observer) checkReady(ctx context.Context, tenant *unstructured.Unstructured) {
+	if tenant.GetDeletionTimestamp() != nil || !isTrue(tenant, "Ready") {
+		return
+	}
 	const tries = 3
-	var lastErr error
+	var loginErr error
 	for range tries {
-		if u.GetDeletionTimestamp() != nil || !isTrue(u, "Ready") {
+		loginErr = o.loginWithSecret(ctx, tenant.GetNamespace())
+		if loginErr == nil {
 			return
 		}
-		data, err := o.secret(ctx, u.GetNamespace())
-		if err == nil {
-			err = o.login(ctx, string(data["dbname"]), string(data["username"]), string(data["password"]))
-		}
-		if lastErr = err; lastErr == nil {
-			return
-		}
-		latest := u.DeepCopy()
-		if err := o.product.Client.Get(ctx, client.ObjectKeyFromObject(u), latest); err != nil || latest.GetResourceVersion() != u.GetResourceVersion() {
+		latest := tenant.DeepCopy()
+		if err := o.product.Client.Get(ctx, client.ObjectKeyFromObject(tenant), latest); err != nil || latest.GetResourceVersion() != tenant.GetResourceVersion() {
 			return
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
-	o.violate("the Tenant is Ready, but its Secret does not work: %v", lastErr)
+	o.violate("the Tenant is Ready, but its Secret does not work: %v", loginErr)
+}
+
+func (o *observer) loginWithSecret(ctx context.Context, ns string) error {
+	data, err := o.secret(ctx, ns)
+	if err != nil {
+		return err
+	}
+	return o.login(ctx, string(data["dbname"]), string(data["username"]), string(data["password"]))
 }
 
 func isTrue(u *unstructured.Unstructured, condition string) bool {

@@ -105,20 +105,26 @@ func (c *pgConn) serveStartup() bool {
 func (c *pgConn) serveRequest() bool {
 	const extendedQuery = "PBDECH" // Parse, Bind, Describe, Execute, Close, Flush
 	var request [][]byte
-	for more := true; more; {
+	for {
 		m, err := readMessage(c.client, typedHeader)
 		if err != nil {
 			return false
 		}
-		request, more = append(request, m), strings.IndexByte(extendedQuery, m[0]) >= 0
+		request = append(request, m)
+		if strings.IndexByte(extendedQuery, m[0]) < 0 {
+			break
+		}
 	}
 	ns, write := c.classify(request)
 	switch f := c.injector.faultOf(serverPG, ns, write); f {
 	case "":
 		return c.forward(c.client, request...)
 	case faultFull:
-		// Only new connections fail. Closing this one makes the provider open a new one.
-		return write == "" && c.forward(c.client, request...)
+		// This fault affects only new connections. Closing this one makes the provider open a new one.
+		if write != "" {
+			return false
+		}
+		return c.forward(c.client, request...)
 	case faultStarting:
 		return c.fatal(pgerrcode.AdminShutdown, "terminating connection due to administrator command")
 	case faultReadOnly:
@@ -132,10 +138,11 @@ func (c *pgConn) serveRequest() bool {
 		for client := range c.clients.Range {
 			_ = client.(net.Conn).Close()
 		}
+		return false
 	default:
 		c.injector.interrupt(f, func() { c.forward(io.Discard, request...) })
+		return false
 	}
-	return false // These last two cases close the connection.
 }
 
 // forward sends a request to the server, and copies the response until the server waits for the client.

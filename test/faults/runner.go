@@ -18,9 +18,9 @@ const (
 	// recordedLifecycles is the number of lifecycles without faults. Faults are injected at the writes that
 	// all of them made.
 	recordedLifecycles = 3
-	// attempts to inject a fault. Retries can change the number of writes, so that the point is not
-	// reached.
-	attempts = 3
+	// maxAttempts limits how often a trial is run. A trial is repeated if the provider did not make
+	// the write at which the fault was planned: retries can change the number of writes.
+	maxAttempts = 3
 )
 
 // A trial is one operation on a Tenant, with a fault or without.
@@ -62,7 +62,8 @@ type runner struct {
 	// injected counts the faults for the table, and failures describes each trial that failed.
 	injected map[cell]int
 	failures []string
-	tenants  int
+	// tenants is the number of Tenants so far. Each has its own namespace.
+	tenants int
 }
 
 // run injects about n faults, or all if n is 0. A quarter of a sample, rounded up, are kills.
@@ -77,7 +78,7 @@ func (r *runner) run(ctx context.Context, n, workers int) error {
 	}
 	progressf("Killing the provider at each write.")
 	r.queue = sample(trials(points, func(server) []fault { return kills }), (n+3)/4)
-	r.work(ctx, 1)
+	r.work(ctx, 1) // A kill affects all Tenants, so there is only one at a time.
 	progressf("Letting the servers fail at each write.")
 	r.queue = sample(trials(points, func(s server) []fault { return faults[s] }), (3*n+3)/4)
 	r.work(ctx, workers)
@@ -114,10 +115,10 @@ func (r *runner) record(ctx context.Context) (map[operation][]point, error) {
 		return nil, err
 	}
 	common := lifecycles[0]
-	for op := range common {
-		common[op] = slices.DeleteFunc(common[op], func(p point) bool {
-			return slices.ContainsFunc(lifecycles[1:], func(l map[operation][]point) bool { return !slices.Contains(l[op], p) })
-		})
+	for _, other := range lifecycles[1:] {
+		for _, op := range operations {
+			common[op] = slices.DeleteFunc(common[op], func(p point) bool { return !slices.Contains(other[op], p) })
+		}
 	}
 	return common, nil
 }
@@ -190,7 +191,8 @@ func (r *runner) next() map[operation]trial {
 	return out
 }
 
-// runLifecycle runs trials with one new Tenant. After a violation it only deletes the Tenant.
+// runLifecycle runs trials with one new Tenant. It always creates and deletes the Tenant, without a
+// fault if there is no trial for that. After a violation it only deletes the Tenant.
 func (r *runner) runLifecycle(ctx context.Context, next map[operation]trial) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -226,7 +228,7 @@ func (r *runner) addResult(res result) {
 	case res.injected:
 		r.injected[cell{res.server, res.fault, res.op}]++
 		progressf("  %s; %d faults to go", res.trial, len(r.queue))
-	case missed && res.attempts+1 < attempts:
+	case missed && res.attempts+1 < maxAttempts:
 		res.attempts++
 		r.queue = append(r.queue, res.trial)
 	case missed:

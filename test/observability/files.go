@@ -70,7 +70,8 @@ func DashboardQueries(t *testing.T) []string {
 	var queries []string
 	for _, v := range d.Templating.List {
 		if v.Type == "query" {
-			// The result has the series with the label: vector(1) matches those without it.
+			// This query returns the series that have the label. vector(1) has no labels, so "unless"
+			// removes the series in which the label is empty.
 			queries = append(queries, labelValues.ReplaceAllString(v.Definition, "$1 unless on ($2) vector(1)"))
 		}
 	}
@@ -118,12 +119,7 @@ func Documented(t *testing.T) []string {
 	return out
 }
 
+var histogramSuffix = regexp.MustCompile(`_(bucket|count|sum)$`)
+
 // Family returns the name of the metric that a series belongs to. A histogram has several series.
-func Family(series string) string {
-	for _, suffix := range []string{"_bucket", "_count", "_sum"} {
-		if f, ok := strings.CutSuffix(series, suffix); ok {
-			return f
-		}
-	}
-	return series
-}
+func Family(series string) string { return histogramSuffix.ReplaceAllString(series, "") }

@@ -38,14 +38,10 @@ func (s Series) Verify(ctx context.Context, at string, queries ...string) error 
 	if err != nil {
 		return err
 	}
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		return fmt.Errorf("install the package promtool or prometheus: %w", err)
-	}
-	cmd := exec.CommandContext(ctx, promtool, "test", "rules", "/dev/stdin")
+	cmd := exec.CommandContext(ctx, "promtool", "test", "rules", "/dev/stdin")
 	cmd.Stdin = bytes.NewReader(file)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("promtool: %w: %s", err, out)
+		return fmt.Errorf("promtool (package promtool or prometheus) failed: %w: %s", err, out)
 	}
 	return nil
 }

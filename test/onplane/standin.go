@@ -15,9 +15,10 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
-// StandIn creates a Deployment without replicas for the provider's revision and a ServiceAccount.
-// Crossplane's RBAC manager grants permissions to the ServiceAccount of this Deployment. On the
-// local control plane it does not exist otherwise.
+// StandIn makes Crossplane's RBAC manager grant the provider's permissions to a ServiceAccount. The
+// RBAC manager grants them to the ServiceAccount of each Deployment that the provider's revision
+// owns. The local control plane runs the provider as a process, so StandIn creates such a Deployment
+// without replicas. It returns the revision and the Deployment.
 func StandIn(ctx context.Context, p *product.Product, account string) (*pkgv1.ProviderRevision, *appsv1.Deployment, error) {
 	l := &pkgv1.ProviderRevisionList{}
 	if err := p.Client.List(ctx, l); err != nil {
