@@ -42,10 +42,8 @@ func renderChart(dir string) ([]byte, error) {
 			return strings.TrimSuffix(string(b), "\n"), err
 		},
 	})
-	for _, f := range append([]string{"_helpers.tpl"}, chartFiles...) {
-		if _, err := t.ParseFiles(filepath.Join(dir, "templates", f)); err != nil {
-			return nil, fmt.Errorf("cannot parse chart: %w", err)
-		}
+	if _, err := t.ParseFS(os.DirFS(filepath.Join(dir, "templates")), append([]string{"_helpers.tpl"}, chartFiles...)...); err != nil {
+		return nil, fmt.Errorf("cannot parse chart: %w", err)
 	}
 
 	var values map[string]any

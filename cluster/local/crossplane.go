@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
@@ -24,17 +23,43 @@ const crossplaneName = "crossplane"
 // clientTLSSecret has the certificate with which Crossplane calls functions.
 const clientTLSSecret = "crossplane-tls-client"
 
-// crossplane has the settings of Crossplane's processes.
-type crossplane struct {
-	env, args            []string
+// reconcilesPerCore limits Crossplane's concurrent reconciles. Its default of 100 overloads the API
+// server on two cores: 50 new Tenants then take a third more reconciles until they are ready.
+const reconcilesPerCore = 5
+
+// crossplaneSettings are shared by Crossplane and its initialisation, and stay the same after a restart.
+type crossplaneSettings struct {
+	env                  []string
 	readyURL, metricsURL string
-	// certs is the folder with the certificate with which Crossplane calls functions.
+	// certs is the folder with the files of clientTLSSecret.
 	certs string
 }
 
-// startCrossplane installs the objects of Crossplane's Helm chart and runs the programs of its
-// Deployments.
+// startCrossplane installs the objects of Crossplane's Helm chart. Then it runs the programs of the
+// chart's Deployments: the RBAC manager, the init container and Crossplane itself.
 func (p *Plane) startCrossplane(ctx context.Context) error {
+	err := p.installChart(ctx)
+	if err != nil {
+		return err
+	}
+	if p.crossplane, err = p.newCrossplaneSettings(ctx); err != nil {
+		return err
+	}
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return p.startRBACManager(ctx) })
+	g.Go(func() error { return p.initCrossplane(ctx) })
+	g.Go(func() error {
+		// The initialisation creates the certificate first, so Crossplane can start before it ends.
+		if err := p.writeClientCertificate(ctx); err != nil {
+			return err
+		}
+		return p.startCore(ctx, p.options.CrossplaneArgs)
+	})
+	return g.Wait()
+}
+
+// installChart creates Crossplane's CRDs and the objects of its chart. Both are in its Go module.
+func (p *Plane) installChart(ctx context.Context) error {
 	module, err := toolchain.ModuleDir(ctx, toolchain.CrossplaneModule)
 	if err != nil {
 		return err
@@ -55,56 +80,33 @@ func (p *Plane) startCrossplane(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	install, ictx := errgroup.WithContext(ctx)
-	install.Go(func() error { return p.createCRDs(ictx, crds) })
-	install.Go(func() error {
-		if err := p.create(ictx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: SystemNamespace}}); err != nil {
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return p.createCRDs(ctx, crds) })
+	g.Go(func() error {
+		if err := Create(ctx, p.client, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: SystemNamespace}}); err != nil {
 			return err
 		}
-		return p.Apply(ictx, chart)
+		return p.Apply(ctx, chart)
 	})
-	if err := install.Wait(); err != nil {
-		return err
-	}
-	if err := p.configureCrossplane(ctx); err != nil {
-		return err
-	}
-	run, rctx := errgroup.WithContext(ctx)
-	run.Go(func() error { return p.startRBACManager(rctx) })
-	run.Go(func() error { return p.initCrossplane(rctx) })
-	run.Go(func() error {
-		// The initialisation creates the certificate first, so Crossplane can start before it ends.
-		if err := p.writeClientCertificate(rctx); err != nil {
-			return err
-		}
-		return p.startCore(rctx)
-	})
-	return run.Wait()
+	return g.Wait()
 }
 
-// configureCrossplane sets the variables of the Helm chart, with ports and folders of this control plane.
-func (p *Plane) configureCrossplane(ctx context.Context) error {
+// newCrossplaneSettings returns the variables of the Helm chart, with ports and folders of this
+// control plane.
+func (p *Plane) newCrossplaneSettings(ctx context.Context) (crossplaneSettings, error) {
 	kubeconfig, err := p.ServiceAccountKubeconfig(ctx, SystemNamespace, crossplaneName, nil)
 	if err != nil {
-		return err
+		return crossplaneSettings{}, err
 	}
-	health, err := process.FreePort()
-	if err != nil {
-		return err
-	}
-	metrics, err := process.FreePort()
-	if err != nil {
-		return err
-	}
+	health, metrics := process.FreePort(), process.FreePort()
 	dir := filepath.Join(p.Dir, "crossplane")
 	certs, cache, noCRDs := filepath.Join(dir, "tls-client"), filepath.Join(dir, "xpkg"), filepath.Join(dir, "no-crds")
-	for _, d := range []string{certs, cache, noCRDs} {
+	for _, d := range []string{cache, noCRDs} {
 		if err := os.MkdirAll(d, 0o755); err != nil {
-			return fmt.Errorf("cannot create folder of crossplane: %w", err)
+			return crossplaneSettings{}, fmt.Errorf("cannot create folder of crossplane: %w", err)
 		}
 	}
-	p.crossplane = crossplane{
-		args:       p.options.CrossplaneArgs,
+	return crossplaneSettings{
 		readyURL:   fmt.Sprintf("http://127.0.0.1:%d/readyz", health),
 		metricsURL: fmt.Sprintf("http://127.0.0.1:%d/metrics", metrics),
 		certs:      certs,
@@ -123,35 +125,27 @@ func (p *Plane) configureCrossplane(ctx context.Context) error {
 			fmt.Sprintf("HEALTH_PROBE_PORT=%d", health),
 			fmt.Sprintf("METRICS_PORT=%d", metrics),
 		},
-	}
-	return nil
+	}, nil
 }
 
 // CrossplaneMetrics returns the URL of Crossplane's metrics.
 func (p *Plane) CrossplaneMetrics() string { return p.crossplane.metricsURL }
 
-// RestartCrossplane kills Crossplane, starts it again and waits until it is ready.
-func (p *Plane) RestartCrossplane(ctx context.Context) error {
-	return p.RestartCrossplaneWith(ctx, p.crossplane.args...)
-}
-
-// RestartCrossplaneWith restarts Crossplane with other additional flags.
-func (p *Plane) RestartCrossplaneWith(ctx context.Context, args ...string) error {
+// RestartCrossplane kills Crossplane, starts it again and waits until it is ready. The flags replace
+// Options.CrossplaneArgs.
+func (p *Plane) RestartCrossplane(ctx context.Context, flags ...string) error {
 	p.mu.Lock()
 	core := p.processes[toolchain.Crossplane]
-	p.crossplane.args = args
 	p.mu.Unlock()
 	core.Kill()
-	return p.startCore(ctx)
+	return p.startCore(ctx, flags)
 }
 
-// startCore starts Crossplane with an external package runtime.
-func (p *Plane) startCore(ctx context.Context) error {
-	return p.serve(ctx, toolchain.Crossplane, p.crossplane.readyURL, p.crossplane.env,
-		append([]string{
-			"core", "start", "--package-runtime=External",
-			fmt.Sprintf("--max-concurrent-reconciles=%d", min(reconcilesPerCore*runtime.GOMAXPROCS(0), 100)),
-		}, p.crossplane.args...)...)
+// startCore starts Crossplane. It leaves the programs of packages to package runtime.
+func (p *Plane) startCore(ctx context.Context, flags []string) error {
+	reconciles := min(reconcilesPerCore*runtime.GOMAXPROCS(0), 100)
+	args := []string{"core", "start", "--package-runtime=External", fmt.Sprintf("--max-concurrent-reconciles=%d", reconciles)}
+	return p.serve(ctx, toolchain.Crossplane, p.crossplane.readyURL, p.crossplane.env, append(args, flags...)...)
 }
 
 // startRBACManager starts Crossplane's RBAC manager, which has no health endpoint.
@@ -181,30 +175,18 @@ func (p *Plane) initCrossplane(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	// It fails while the API server is too busy. In a cluster, the kubelet restarts the init
-	// container.
+	// The program fails while the API server is too busy, so it is repeated like an init container.
 	const name = "crossplane-init"
 	return p.wait(ctx, name, func(ctx context.Context) error {
 		proc, err := p.run(name, toolchain.Crossplane, p.crossplane.env, "core", "init")
 		if err != nil {
 			return err
 		}
-		select {
-		case <-proc.Done():
-		case <-ctx.Done():
-			return fmt.Errorf("%s did not end, see %s", name, proc.LogFile())
-		}
+		err = proc.WaitForExit(ctx)
 		p.mu.Lock()
+		defer p.mu.Unlock()
 		delete(p.processes, name)
-		p.mu.Unlock()
-		// The initialisation creates the default runtime config last.
-		last := &unstructured.Unstructured{}
-		last.SetAPIVersion("pkg.crossplane.io/v1beta1")
-		last.SetKind("DeploymentRuntimeConfig")
-		if err := p.client.Get(ctx, client.ObjectKey{Name: "default"}, last); err != nil {
-			return fmt.Errorf("%s failed, see %s: %w", name, proc.LogFile(), err)
-		}
-		return nil
+		return err
 	})
 }
 

@@ -46,10 +46,13 @@ func (p *Plane) startExternalSecrets(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot read CRDs of External Secrets: %w", err)
 	}
-	// Parsing the whole bundle would take long.
-	docs := slices.DeleteFunc(bytes.Split(bundle, []byte("\n---\n")), func(doc []byte) bool {
-		return !slices.ContainsFunc(externalSecretsCRDs, func(name string) bool { return bytes.Contains(doc, []byte("\n  name: "+name+"\n")) })
-	})
+	// The CRDs are selected as text, because parsing the whole bundle would take long.
+	var docs [][]byte
+	for doc := range bytes.SplitSeq(bundle, []byte("\n---\n")) {
+		if slices.ContainsFunc(externalSecretsCRDs, func(name string) bool { return bytes.Contains(doc, []byte("\n  name: "+name+"\n")) }) {
+			docs = append(docs, doc)
+		}
+	}
 	if err := p.createCRDs(ctx, bytes.Join(docs, []byte("\n---\n"))); err != nil {
 		return err
 	}
@@ -60,16 +63,14 @@ func (p *Plane) startExternalSecrets(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	metrics, err := process.FreeAddress()
-	if err != nil {
-		return err
-	}
+	metrics := process.FreeAddress()
 	args := []string{
 		"--metrics-addr=" + metrics, "--concurrent=4", "--enable-push-secret-reconciler=false",
 		"--enable-cluster-push-secret-reconciler=false", "--enable-cluster-external-secret-reconciler=false",
 	}
 	// Newer versions have a liveness endpoint, whose default port only one control plane could use.
-	if help, _ := exec.CommandContext(ctx, p.bin[toolchain.ExternalSecrets], "--help").Output(); bytes.Contains(help, []byte("--live-addr")) {
+	help, _ := exec.CommandContext(ctx, p.bin[toolchain.ExternalSecrets], "--help").Output()
+	if bytes.Contains(help, []byte("--live-addr")) {
 		args = append(args, "--live-addr=127.0.0.1:0")
 	}
 	return p.serve(ctx, toolchain.ExternalSecrets, "http://"+metrics+"/metrics", []string{"KUBECONFIG=" + kubeconfig}, args...)
@@ -88,7 +89,7 @@ func (p *Plane) createSecretStore(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot create token of External Secrets: %w", err)
 	}
-	return p.create(ctx,
+	return Create(ctx, p.client,
 		&corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: externalSecretsName, Name: secret},
 			StringData: map[string]string{"token": token.Auth.ClientToken},

@@ -3,12 +3,8 @@ package local
 import (
 	"context"
 	"crypto/rand"
-	"crypto/rsa"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"net"
 	"path/filepath"
 	goruntime "runtime"
 	"strings"
@@ -42,21 +38,9 @@ const (
 	writesPerCore = 4
 )
 
-// reconcilesPerCore limits Crossplane's concurrent reconciles, for the same reason. With its default
-// of 100 on two cores, 50 new Tenants take a third more reconciles until they are ready.
-const reconcilesPerCore = 5
-
 // startAPIServer starts etcd and kube-apiserver, and creates the administrator's client.
 func (p *Plane) startAPIServer(ctx context.Context) error {
-	etcd, err := process.FreeAddress()
-	if err != nil {
-		return err
-	}
-	peer, err := process.FreeAddress()
-	if err != nil {
-		return err
-	}
-	etcd, peer = "http://"+etcd, "http://"+peer
+	etcd, peer := "http://"+process.FreeAddress(), "http://"+process.FreeAddress()
 	if err := p.serve(ctx, toolchain.Etcd, etcd+"/health", nil,
 		"--data-dir="+filepath.Join(p.Dir, "etcd"),
 		"--listen-client-urls="+etcd, "--advertise-client-urls="+etcd,
@@ -67,12 +51,13 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 		return err
 	}
 
-	port, err := process.FreePort()
-	if err != nil {
+	port := process.FreePort()
+	dir := filepath.Join(p.Dir, "kube-apiserver")
+	var err error
+	if p.config, err = writeCredentials(dir, fmt.Sprintf("https://127.0.0.1:%d", port)); err != nil {
 		return err
 	}
-	dir := filepath.Join(p.Dir, "kube-apiserver")
-	if err := p.writeKeys(dir, fmt.Sprintf("https://127.0.0.1:%d", port)); err != nil {
+	if err := writeKubeconfig(p.config, "", p.Kubeconfig); err != nil {
 		return err
 	}
 	args := []string{
@@ -90,8 +75,8 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 		fmt.Sprintf("--max-requests-inflight=%d", min(readsPerCore*goruntime.GOMAXPROCS(0), 400)),
 		fmt.Sprintf("--max-mutating-requests-inflight=%d", min(writesPerCore*goruntime.GOMAXPROCS(0), 200)),
 		"--service-account-issuer=https://kubernetes.default.svc",
-		"--service-account-signing-key-file=" + filepath.Join(dir, serviceAccountFile),
-		"--service-account-key-file=" + filepath.Join(dir, serviceAccountFile),
+		"--service-account-signing-key-file=" + filepath.Join(dir, keyFile),
+		"--service-account-key-file=" + filepath.Join(dir, keyFile),
 	}
 	// Garbage collection takes a quarter of the API server's time with the default of GOGC.
 	if err := p.serve(ctx, toolchain.KubeAPIServer, p.config.Host+"/readyz", []string{"GOGC=400"},
@@ -111,10 +96,7 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 
 // startControllerManager starts kube-controller-manager.
 func (p *Plane) startControllerManager(ctx context.Context) error {
-	port, err := process.FreePort()
-	if err != nil {
-		return err
-	}
+	port := process.FreePort()
 	return p.serve(ctx, toolchain.KubeControllerManager, fmt.Sprintf("https://127.0.0.1:%d/healthz", port), nil,
 		"--kubeconfig="+p.Kubeconfig,
 		"--bind-address=127.0.0.1", fmt.Sprintf("--secure-port=%d", port),
@@ -125,32 +107,21 @@ func (p *Plane) startControllerManager(ctx context.Context) error {
 
 // Files in the folder of kube-apiserver.
 const (
-	certFile           = "tls.crt"
-	keyFile            = "tls.key"
-	tokensFile         = "tokens.csv"
-	serviceAccountFile = "service-account.key"
+	certFile   = "tls.crt"
+	keyFile    = "tls.key" // It also signs the tokens of ServiceAccounts.
+	tokensFile = "tokens.csv"
 )
 
-// writeKeys generates the keys of kube-apiserver and writes the administrator's kubeconfig.
-func (p *Plane) writeKeys(dir, host string) error {
-	tlsCert, tlsKey, err := cert.GenerateSelfSignedCertKey("127.0.0.1", []net.IP{net.IPv4(127, 0, 0, 1)}, []string{"localhost"})
+// writeCredentials generates the certificate of kube-apiserver and the administrator's token, and
+// writes them to a folder. It returns the administrator's client configuration.
+func writeCredentials(dir, host string) (*rest.Config, error) {
+	tlsCert, tlsKey, err := cert.GenerateSelfSignedCertKey("127.0.0.1", nil, []string{"localhost"})
 	if err != nil {
-		return fmt.Errorf("cannot generate certificate of kube-apiserver: %w", err)
-	}
-	saKey, err := rsa.GenerateKey(rand.Reader, 2048)
-	if err != nil {
-		return fmt.Errorf("cannot generate ServiceAccount key: %w", err)
+		return nil, fmt.Errorf("cannot generate certificate of kube-apiserver: %w", err)
 	}
 	token := rand.Text()
-
-	if err := process.WriteFiles(dir, map[string][]byte{
-		certFile:           tlsCert,
-		keyFile:            tlsKey,
-		tokensFile:         []byte(token + ",admin,admin,system:masters\n"),
-		serviceAccountFile: pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(saKey)}),
-	}); err != nil {
-		return fmt.Errorf("cannot write keys: %w", err)
-	}
-	p.config = &rest.Config{Host: host, BearerToken: token, TLSClientConfig: rest.TLSClientConfig{CAData: tlsCert}, QPS: -1}
-	return writeKubeconfig(p.config, "", p.Kubeconfig)
+	config := &rest.Config{Host: host, BearerToken: token, TLSClientConfig: rest.TLSClientConfig{CAData: tlsCert}, QPS: -1}
+	return config, process.WriteFiles(dir, map[string][]byte{
+		certFile: tlsCert, keyFile: tlsKey, tokensFile: []byte(token + ",admin,admin,system:masters\n"),
+	})
 }

@@ -17,11 +17,10 @@ const KubernetesAuth = "kubernetes"
 // enableKubernetesAuth lets OpenBao validate tokens with the API server of the control plane. For this,
 // OpenBao has the token of a ServiceAccount that can only review tokens.
 func (p *Plane) enableKubernetesAuth(ctx context.Context) error {
-	const reviewer = "openbao"
-	account := metav1.ObjectMeta{Namespace: reviewer, Name: reviewer}
-	if err := p.create(ctx,
+	const reviewer = "openbao" // The name of the ServiceAccount and of its namespace.
+	if err := Create(ctx, p.client,
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: reviewer}},
-		&corev1.ServiceAccount{ObjectMeta: account},
+		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: reviewer, Name: reviewer}},
 		&rbacv1.ClusterRoleBinding{
 			ObjectMeta: metav1.ObjectMeta{Name: "openbao:auth-delegator"},
 			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:auth-delegator"},
@@ -30,7 +29,7 @@ func (p *Plane) enableKubernetesAuth(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
-	cfg, err := p.ServiceAccountConfig(ctx, account.Namespace, account.Name)
+	cfg, err := p.ServiceAccountConfig(ctx, reviewer, reviewer)
 	if err != nil {
 		return err
 	}

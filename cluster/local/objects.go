@@ -1,7 +1,6 @@
 package local
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -9,16 +8,19 @@ import (
 	"io"
 
 	"golang.org/x/sync/errgroup"
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
+
+// This file creates Kubernetes objects as the administrator of the control plane. Requests are
+// retried, because the API server can be overloaded while all components start.
 
 const fieldOwner = client.FieldOwner("provider-terdut-local")
 
@@ -41,28 +43,20 @@ func (p *Plane) Apply(ctx context.Context, documents []byte) error {
 // Parse parses YAML documents and skips empty ones.
 func Parse(documents []byte) ([]*unstructured.Unstructured, error) {
 	var objects []*unstructured.Unstructured
-	r := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(documents)))
+	decoder := yaml.NewYAMLToJSONDecoder(bytes.NewReader(documents))
 	for {
-		doc, err := r.Read()
+		o := &unstructured.Unstructured{}
+		err := decoder.Decode(&o.Object)
 		if errors.Is(err, io.EOF) {
 			return objects, nil
 		}
 		if err != nil {
-			return nil, fmt.Errorf("cannot read YAML: %w", err)
-		}
-		o := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal(doc, &o.Object); err != nil {
 			return nil, fmt.Errorf("cannot parse YAML: %w", err)
 		}
 		if len(o.Object) > 0 {
 			objects = append(objects, o)
 		}
 	}
-}
-
-// create creates objects in order.
-func (p *Plane) create(ctx context.Context, objects ...client.Object) error {
-	return Create(ctx, p.client, objects...)
 }
 
 // Create creates objects in order. Objects that exist are not an error, because an earlier attempt
@@ -89,21 +83,22 @@ func Kind(c client.Client, o client.Object) string {
 func Retry(ctx context.Context, f func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
-	var err error
-	if transient := process.Poll(ctx, func(context.Context) error {
-		if err = f(); isTransient(err) {
+	var permanent error
+	transient := process.Poll(ctx, func(context.Context) error {
+		err := f()
+		if isTransient(err) {
 			return err
 		}
-		return nil
-	}); transient != nil {
-		return transient
-	}
-	return err
+		permanent = err
+		return nil // This ends the polling.
+	})
+	return errors.Join(transient, permanent)
 }
 
 // isTransient reports whether a request to the API server can succeed later without a change.
 func isTransient(err error) bool {
-	// The API server answers some invalid requests with an internal error.
+	// Internal errors are not in this list, because the API server also returns them for some
+	// invalid requests.
 	if kerrors.IsServerTimeout(err) || kerrors.IsTimeout(err) || kerrors.IsTooManyRequests(err) || kerrors.IsServiceUnavailable(err) {
 		return true
 	}
@@ -122,7 +117,7 @@ func (p *Plane) createCRDs(ctx context.Context, documents []byte) error {
 	names := make([]string, len(crds))
 	for i, crd := range crds {
 		names[i] = crd.GetName()
-		g.Go(func() error { return p.create(gctx, crd) })
+		g.Go(func() error { return Create(gctx, p.client, crd) })
 	}
 	if err := g.Wait(); err != nil {
 		return err
@@ -138,12 +133,10 @@ func (p *Plane) WaitForCRDs(ctx context.Context, names ...string) error {
 			if err := p.client.Get(ctx, client.ObjectKey{Name: name}, crd); err != nil {
 				return fmt.Errorf("cannot get CustomResourceDefinition %q: %w", name, err)
 			}
-			for _, c := range crd.Status.Conditions {
-				if c.Type == extv1.Established && c.Status == extv1.ConditionTrue {
-					return nil
-				}
+			if !apihelpers.IsCRDConditionTrue(crd, extv1.Established) {
+				return fmt.Errorf("CustomResourceDefinition %q is not established", name)
 			}
-			return fmt.Errorf("CustomResourceDefinition %q is not established", name)
+			return nil
 		}); err != nil {
 			return err
 		}

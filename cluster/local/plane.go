@@ -28,13 +28,8 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 )
 
-const (
-	// SystemNamespace has the ServiceAccounts and Secrets of Crossplane and its packages.
-	SystemNamespace = "crossplane-system"
-
-	// stopGrace is the time between SIGTERM and SIGKILL.
-	stopGrace = 5 * time.Second
-)
+// SystemNamespace has the ServiceAccounts and Secrets of Crossplane and its packages.
+const SystemNamespace = "crossplane-system"
 
 // Options of a control plane. The zero value is useful.
 type Options struct {
@@ -70,10 +65,10 @@ type Plane struct {
 
 	options    Options
 	started    time.Time
-	bin        map[string]string
+	bin        map[string]string // Paths of the executables by tool.
 	config     *rest.Config
 	client     client.Client
-	crossplane crossplane
+	crossplane crossplaneSettings
 
 	mu        sync.Mutex
 	stopped   bool
@@ -119,7 +114,7 @@ func Start(ctx context.Context, o Options) (*Plane, error) {
 }
 
 // Failed adds the next step and the folder with the logs to an error. The folder stays when the
-// plane stops.
+// control plane stops.
 func (p *Plane) Failed(err error) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -136,17 +131,10 @@ func stateDir(dir string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("cannot find state folder: %w", err)
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("cannot create state folder: %w", err)
-	}
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return "", fmt.Errorf("cannot read state folder: %w", err)
-	}
-	if len(entries) > 0 {
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 { // A missing folder has no entries.
 		return "", fmt.Errorf("cannot use state folder %s: it is not empty", dir)
 	}
-	return dir, nil
+	return dir, os.MkdirAll(dir, 0o755)
 }
 
 // start starts each component as soon as the components that it needs are ready.
@@ -155,15 +143,17 @@ func (p *Plane) start(ctx context.Context) error {
 		return p.startAPIServer(ctx)
 	}
 	g, gctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return p.startControlPlane(gctx) })
+	g.Go(func() error { return p.startCluster(gctx) })
 	g.Go(func() (err error) {
-		if p.Postgres, err = postgres.Start(gctx, p.options.Postgres); err == nil {
+		p.Postgres, err = postgres.Start(gctx, p.options.Postgres)
+		if err == nil {
 			p.ready("postgresql")
 		}
 		return err
 	})
 	g.Go(func() (err error) {
-		if p.OpenBao, err = openbao.Start(gctx, openbao.Options{Dir: p.Logs, Binary: p.bin[toolchain.KVServer]}); err == nil {
+		p.OpenBao, err = openbao.Start(gctx, openbao.Options{Dir: p.Logs, Binary: p.bin[toolchain.KVServer]})
+		if err == nil {
 			p.ready(filepath.Base(p.bin[toolchain.KVServer]))
 		}
 		return err
@@ -177,8 +167,8 @@ func (p *Plane) start(ctx context.Context) error {
 	return p.createSecretStore(ctx)
 }
 
-// startControlPlane starts the components that run in or next to a Kubernetes cluster.
-func (p *Plane) startControlPlane(ctx context.Context) error {
+// startCluster starts the components that run in or next to a Kubernetes cluster.
+func (p *Plane) startCluster(ctx context.Context) error {
 	if err := p.startAPIServer(ctx); err != nil {
 		return err
 	}
@@ -207,7 +197,7 @@ func (p *Plane) Stop() {
 	var wg sync.WaitGroup
 	for name, proc := range p.processes {
 		if name != toolchain.Etcd && name != toolchain.KubeAPIServer {
-			wg.Go(func() { proc.Stop(stopGrace) })
+			wg.Go(proc.Stop)
 		}
 	}
 	if p.Postgres != nil {

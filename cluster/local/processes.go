@@ -9,7 +9,8 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
 
-// run starts a process of the control plane.
+// run starts a tool of package toolchain, and records its process so that Stop ends it. The name
+// identifies the process and its log file.
 func (p *Plane) run(name, tool string, env []string, args ...string) (*process.Process, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -28,7 +29,7 @@ func (p *Plane) run(name, tool string, env []string, args ...string) (*process.P
 	return proc, nil
 }
 
-// serve starts a process of the control plane and waits until its health URL answers.
+// serve starts a tool under its own name, and waits until its health URL answers.
 func (p *Plane) serve(ctx context.Context, name, health string, env []string, args ...string) error {
 	proc, err := p.run(name, name, env, args...)
 	if err != nil {

@@ -46,8 +46,7 @@ func TestWithPgBouncerAndPgvector(t *testing.T) {
 	exec(t, template, "CREATE EXTENSION vector", string(lookup))
 	check(template.Close(t.Context()))
 
-	port, err := process.FreePort()
-	check(err)
+	port := process.FreePort()
 	pooler, err := process.Start(process.Spec{Name: "pgbouncer", Path: "../pgbouncer/run", LogFile: filepath.Join(dir, "pgbouncer.log"),
 		Args: []string{dir, strconv.Itoa(server.Port), strconv.Itoa(port)}})
 	check(err)

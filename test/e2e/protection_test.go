@@ -31,11 +31,11 @@ import (
 func TestPackageProtection(t *testing.T) {
 	hook, args := usageWebhook(t)
 	t.Cleanup(func() {
-		if err := p.Plane.RestartCrossplaneWith(context.Background(), crossplaneArgs...); err != nil {
+		if err := p.Plane.RestartCrossplane(context.Background(), crossplaneArgs...); err != nil {
 			t.Error(err)
 		}
 	})
-	if err := p.Plane.RestartCrossplaneWith(t.Context(), append(args, crossplaneArgs...)...); err != nil {
+	if err := p.Plane.RestartCrossplane(t.Context(), append(args, crossplaneArgs...)...); err != nil {
 		t.Fatal(err)
 	}
 	create(t, hook)
@@ -89,10 +89,7 @@ func usageWebhook(t *testing.T) (*admissionv1.ValidatingWebhookConfiguration, []
 	if err := yaml.Unmarshal(b, hook); err != nil {
 		t.Fatal(err)
 	}
-	port, err := process.FreePort()
-	if err != nil {
-		t.Fatal(err)
-	}
+	port := process.FreePort()
 	cert, key, err := certutil.GenerateSelfSignedCertKey("127.0.0.1", nil, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -26,11 +26,7 @@ func standby(t *testing.T, pid int) (*process.Process, string) {
 	}
 	env, at := append(words("environ"), "POD_NAME=standby"), map[string]string{}
 	for _, name := range []string{"METRICS_ADDRESS", "HEALTH_ADDRESS"} {
-		port, err := process.FreePort()
-		if err != nil {
-			t.Fatal(err)
-		}
-		at[name] = fmt.Sprintf("127.0.0.1:%d", port)
+		at[name] = process.FreeAddress()
 		env = append(env, name+"="+at[name]) // The last one of duplicate entries counts.
 	}
 	cmd := words("cmdline")

@@ -3,7 +3,6 @@ package terdutserver_test
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/url"
 	"os"
 	"os/exec"
@@ -11,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
@@ -103,7 +101,7 @@ func TestProcess(t *testing.T) {
 	if out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "./cmd/terdut-server").CombinedOutput(); err != nil {
 		t.Fatalf("cannot build: %v\n%s", err, out)
 	}
-	addr, control := freeAddr(t), freeAddr(t)
+	addr, control := process.FreeAddress(), process.FreeAddress()
 	p, err := process.Start(process.Spec{
 		Name: "terdut-server", Path: binary, LogFile: filepath.Join(dir, "log"),
 		Env: append(os.Environ(),
@@ -113,7 +111,7 @@ func TestProcess(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { p.Stop(10 * time.Second) })
+	t.Cleanup(p.Stop)
 	c := tester{t, "http://" + addr}
 	if err := p.Wait(ctx, func(context.Context) error {
 		if r := c.send("GET", "/healthz", "", ""); r.status != 200 {
@@ -134,16 +132,10 @@ func TestProcess(t *testing.T) {
 	if err != nil || strings.Contains(string(log), key) || strings.Contains(string(log), in.get(t, "key")) || strings.Contains(string(log), pg.Password) {
 		t.Errorf("the log cannot be read or holds a secret: %v", err)
 	}
-	p.Stop(10 * time.Second)
+	p.Stop()
 	select {
 	case <-p.Done():
 	default:
 		t.Error("the process does not stop")
 	}
-}
-
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	port := must(process.FreePort())(t)
-	return net.JoinHostPort("127.0.0.1", fmt.Sprint(port))
 }

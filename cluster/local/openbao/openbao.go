@@ -9,19 +9,14 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/openbao/openbao/api/v2"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
 
-const (
-	// Mount is the path of the KV version 2 engine.
-	Mount = "kv"
-
-	stopGrace = 5 * time.Second
-)
+// Mount is the path of the KV version 2 engine.
+const Mount = "kv"
 
 // Options of a server.
 type Options struct {
@@ -46,13 +41,7 @@ type Server struct {
 
 // Start starts a server, initialises and unseals it, and mounts a KV version 2 engine at Mount.
 func Start(ctx context.Context, o Options) (*Server, error) {
-	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
-	defer cancel()
-
-	address, err := process.FreeAddress()
-	if err != nil {
-		return nil, err
-	}
+	address := process.FreeAddress()
 	config := fmt.Appendf(nil, `{"disable_mlock": true, "storage": {"inmem": {}}, "listener": {"tcp": {"address": %q, "tls_disable": true}}}`, address)
 	if err := process.WriteFiles(o.Dir, map[string][]byte{"openbao.json": config}); err != nil {
 		return nil, fmt.Errorf("cannot write configuration of openbao: %w", err)
@@ -105,9 +94,6 @@ func (s *Server) prepare(ctx context.Context) error {
 // Root returns a client with all permissions.
 func (s *Server) Root() *api.Client { return s.root }
 
-// LogFile returns the path of the log.
-func (s *Server) LogFile() string { return s.process.LogFile() }
-
 // MountKV mounts a KV engine of version 1 or 2 and waits until it is ready.
 func (s *Server) MountKV(ctx context.Context, path string, version int) error {
 	in := &api.MountInput{Type: "kv", Options: map[string]string{"version": strconv.Itoa(version)}}
@@ -131,12 +117,8 @@ func (s *Server) Seal(ctx context.Context) error {
 
 // Unseal unseals the server and waits until it is active.
 func (s *Server) Unseal(ctx context.Context) error {
-	status, err := s.root.Sys().UnsealWithContext(ctx, s.UnsealKey)
-	if err != nil {
+	if _, err := s.root.Sys().UnsealWithContext(ctx, s.UnsealKey); err != nil {
 		return fmt.Errorf("cannot unseal openbao: %w", err)
-	}
-	if status.Sealed {
-		return errors.New("openbao is still sealed")
 	}
 	return s.process.Wait(ctx, func(ctx context.Context) error {
 		h, err := s.root.Sys().HealthWithContext(ctx)
@@ -151,10 +133,11 @@ func (s *Server) Unseal(ctx context.Context) error {
 }
 
 // Stop stops the server. Its data is lost.
-func (s *Server) Stop() { s.process.Stop(stopGrace) }
+func (s *Server) Stop() { s.process.Stop() }
 
-// CreateNamespaceRole creates the role of docs/platform/install.md with which ExternalSecrets read the
-// KV secrets of their own namespace. The policy is that of package/install.
+// CreateNamespaceRole creates the policy and the Kubernetes auth role with which ExternalSecrets read
+// the KV secrets of their own namespace, as in docs/platform/install.md. It replaces the word ACCESSOR
+// in the policy with the accessor of the auth method.
 func (s *Server) CreateNamespaceRole(ctx context.Context, authPath, role, policy string) error {
 	auth, err := s.root.Logical().ReadWithContext(ctx, "sys/auth/"+authPath)
 	if err != nil {

@@ -51,7 +51,7 @@ func TestServer(t *testing.T) {
 	if _, err := s.Root().Sys().HealthWithContext(ctx); err == nil {
 		t.Error("the stopped server answers")
 	}
-	log, err := os.ReadFile(s.LogFile())
+	log, err := os.ReadFile(s.process.LogFile())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -61,13 +61,13 @@ func (r *Registry) Rewrite() *pkgv1beta1.ImageConfig {
 	}
 }
 
-// Push pushes a package and returns its public reference. The version must be a semantic version,
-// because Crossplane accepts no other tag for a dependency.
-func (r *Registry) Push(ctx context.Context, pkg, version string, img v1.Image) (string, error) {
+// Push pushes a package. The version must be a semantic version, because Crossplane accepts no other
+// tag for a dependency.
+func (r *Registry) Push(ctx context.Context, pkg, version string, img v1.Image) error {
 	if err := crane.Push(img, r.Address()+"/"+pkg+":"+version, crane.WithContext(ctx)); err != nil {
-		return "", fmt.Errorf("cannot push package %q: %w", pkg, err)
+		return fmt.Errorf("cannot push package %q: %w", pkg, err)
 	}
-	return Reference(pkg, version), nil
+	return nil
 }
 
 // Reference returns the public reference of a package.
@@ -82,8 +82,7 @@ func (r *Registry) PushAll(ctx context.Context, b *images.Builder, version strin
 			if err != nil {
 				return err
 			}
-			_, err = r.Push(ctx, p.Name, version, img)
-			return err
+			return r.Push(ctx, p.Name, version, img)
 		})
 	}
 	return g.Wait()

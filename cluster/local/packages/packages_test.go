@@ -21,12 +21,11 @@ func TestPush(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, version := range []string{"v0.1.0", "v0.2.0"} {
-		ref, err := r.Push(t.Context(), "provider-test", version, img)
-		if err != nil {
+		if err := r.Push(t.Context(), "provider-test", version, img); err != nil {
 			t.Fatalf("Push(...): %v", err)
 		}
-		if diff := cmp.Diff("ghcr.io/ryuvia/provider-test:"+version, ref); diff != "" {
-			t.Errorf("Push(...): -want reference, +got reference:\n%s", diff)
+		if diff := cmp.Diff("ghcr.io/ryuvia/provider-test:"+version, Reference("provider-test", version)); diff != "" {
+			t.Errorf("Reference(...): -want reference, +got reference:\n%s", diff)
 		}
 	}
 
@@ -50,7 +49,7 @@ func TestPush(t *testing.T) {
 	}
 
 	r.Stop()
-	if _, err := r.Push(t.Context(), "provider-test", "v0.3.0", img); err == nil {
+	if err := r.Push(t.Context(), "provider-test", "v0.3.0", img); err == nil {
 		t.Error("Push(...) after Stop(): want an error")
 	}
 }

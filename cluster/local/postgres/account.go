@@ -11,14 +11,14 @@ import (
 	"syscall"
 )
 
-// An account is the user that runs the server. The methods of a nil account do nothing.
+// An account is the operating system user that runs the server when the caller is root, because
+// PostgreSQL refuses to run as root. A nil account is the current user, and its methods do nothing.
 type account struct {
 	name     string
 	uid, gid uint32
 }
 
-// unprivileged returns an account if the current user is root, because PostgreSQL refuses to run as
-// root.
+// unprivileged returns the account for the server, or nil if the current user is not root.
 func unprivileged() (*account, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil
@@ -64,7 +64,7 @@ func (a *account) allowTraversal(dir string) error {
 		if err != nil {
 			return fmt.Errorf("cannot read mode of folder %q: %w", d, err)
 		}
-		if fi.Mode()&0o001 != 0 {
+		if othersCanEnter := fi.Mode()&0o001 != 0; othersCanEnter {
 			continue
 		}
 		if d != dir && !strings.HasPrefix(d, tmp) {

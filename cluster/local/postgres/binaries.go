@@ -22,16 +22,18 @@ import (
 // BinDirEnv is the environment variable with the folder of the server's binaries.
 const BinDirEnv = "TERDUT_POSTGRES_BINDIR"
 
-// rootCache is the cache of root. The user that runs the server cannot read root's own cache
-// folder.
+// rootCache is the cache folder when the caller is root. PostgreSQL then runs as another user, who
+// cannot read root's own cache folder.
 const rootCache = "/var/cache/provider-terdut"
 
 // embeddedVersions are the supported major versions, with the version that downloadEmbedded uses.
 var embeddedVersions = map[int]embedded.PostgresVersion{15: embedded.V15, 16: embedded.V16, 17: embedded.V17, 18: embedded.V18}
 
-// Binaries returns the folder with initdb and postgres of a major version: the one of the Debian
-// package, or one that it downloads. Version 0 is any supported version: the one in BinDirEnv, the
-// newest Debian package, the one in PATH, or the newest that it can download.
+// Binaries returns the folder with initdb and postgres of a major version. It uses the Debian
+// package if that is installed, and otherwise downloads the version.
+//
+// Version 0 means any version. Binaries then takes the first that exists: the folder in BinDirEnv,
+// the newest Debian package, the programs in PATH, or a download of the newest supported version.
 func Binaries(ctx context.Context, major int) (string, error) {
 	if major == 0 {
 		if dir := cmp.Or(os.Getenv(BinDirEnv), newest("/usr/lib/postgresql/*/bin"), inPath()); dir != "" {
@@ -99,21 +101,18 @@ func download(ctx context.Context, major int) (string, error) {
 	})
 }
 
-// downloadEmbedded uses a library that downloads the binaries only when it starts a server. As root
-// that server does not start, but the binaries are there then.
+// downloadEmbedded downloads the binaries with the library embedded-postgres, which does so only
+// while it starts a server. That server fails under root, so only the presence of the binaries counts.
 func downloadEmbedded(cache, dir string, major int) error {
-	port, err := process.FreePort()
-	if err != nil {
-		return err
-	}
 	run, err := os.MkdirTemp("", "terdut-postgres-download-")
 	if err != nil {
 		return fmt.Errorf("cannot create temporary folder: %w", err)
 	}
 	defer os.RemoveAll(run) // The binaries are in another folder.
-	config := embedded.DefaultConfig().Version(embeddedVersions[major]).Port(uint32(port))
+	config := embedded.DefaultConfig().Version(embeddedVersions[major]).Port(uint32(process.FreePort()))
 	db := embedded.NewDatabase(config.CachePath(cache).BinariesPath(dir).RuntimePath(run).Logger(nil))
-	if err = db.Start(); err == nil {
+	err = db.Start()
+	if err == nil {
 		err = db.Stop()
 	}
 	if bin := filepath.Join(dir, "bin"); !hasBinaries(bin) {
@@ -147,8 +146,8 @@ func cacheDir() (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("cannot create cache folder: %w", err)
 	}
-	if user.allowTraversal(dir) == nil {
-		return dir, nil
+	if err := user.allowTraversal(dir); err != nil {
+		return rootCache, os.MkdirAll(rootCache, 0o755)
 	}
-	return rootCache, os.MkdirAll(rootCache, 0o755)
+	return dir, nil
 }

@@ -46,10 +46,8 @@ type Options struct {
 	Dir string
 	// Port to listen on. The default is a free port.
 	Port int
-	// TLS enables TLS.
+	// TLS enables TLS, with a certificate for Host and the loopback addresses.
 	TLS bool
-	// CertificateHosts are additional names and addresses in the certificate.
-	CertificateHosts []string
 	// Conf has additional configuration parameters, for example log_statement.
 	Conf map[string]string
 	// Major version of the server. The default is any version, see Binaries.
@@ -103,7 +101,10 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 		Options: o, Host: Host, HostAddr: HostAddr, Port: o.Port, Superuser: superuser,
 		LogFile: filepath.Join(o.Dir, "postgres.log"), bin: bin, user: user,
 	}
-	if s.Password, err = superuserPassword(filepath.Join(o.Dir, "superuser-password")); err != nil {
+	if s.Port == 0 {
+		s.Port = process.FreePort()
+	}
+	if s.Password, err = superuserPassword(s.passwordFile()); err != nil {
 		return nil, err
 	}
 	if o.TLS {
@@ -135,7 +136,8 @@ func (s *Server) Upgrade(ctx context.Context, major int) (err error) {
 	}
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, "pg_upgrade"), "--link", "--no-sync", "--socketdir=/tmp", "-U", s.Superuser,
 		"-b", oldBin, "-d", oldData, "-D", s.dataDir(), "-p", strconv.Itoa(s.Port), "-P", strconv.Itoa(s.Port))
-	cmd.Dir, cmd.Env, cmd.SysProcAttr = oldData, []string{"PGPASSWORD=" + s.Password}, &syscall.SysProcAttr{Credential: s.user.credential()}
+	cmd.Dir, cmd.Env = oldData, []string{"PGPASSWORD=" + s.Password}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.user.credential()}
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot upgrade PostgreSQL: %w\n%s", err, out)
 	}
@@ -148,12 +150,7 @@ func (s *Server) Stop() {
 		return
 	}
 	// After SIGTERM, PostgreSQL would wait for its clients.
-	_ = s.proc.Signal(syscall.SIGINT)
-	select {
-	case <-s.proc.Done():
-	case <-time.After(stopTimeout):
-		s.proc.Kill()
-	}
+	s.proc.StopWith(syscall.SIGINT, stopTimeout)
 	s.proc = nil
 }
 
@@ -171,8 +168,9 @@ func (s *Server) Connect(ctx context.Context, database string) (*pgx.Conn, error
 	return pgx.Connect(ctx, s.ConnString(database))
 }
 
-func (s *Server) dataDir() string { return filepath.Join(s.Options.Dir, "data") }
-func (s *Server) tlsDir() string  { return filepath.Join(s.Options.Dir, "tls") }
+func (s *Server) dataDir() string      { return filepath.Join(s.Options.Dir, "data") }
+func (s *Server) tlsDir() string       { return filepath.Join(s.Options.Dir, "tls") }
+func (s *Server) passwordFile() string { return filepath.Join(s.Options.Dir, "superuser-password") }
 
 // certificates creates the server's certificate if the folder has none, and returns that of its CA.
 func (s *Server) certificates() ([]byte, error) {
@@ -180,15 +178,7 @@ func (s *Server) certificates() ([]byte, error) {
 	if ca, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err == nil {
 		return ca, nil
 	}
-	names, ips := []string{}, []net.IP{net.ParseIP(HostAddr)}
-	for _, h := range s.Options.CertificateHosts {
-		if ip := net.ParseIP(h); ip != nil {
-			ips = append(ips, ip)
-		} else {
-			names = append(names, h)
-		}
-	}
-	cert, key, err := certutil.GenerateSelfSignedCertKey(Host, ips, names)
+	cert, key, err := certutil.GenerateSelfSignedCertKey(Host, []net.IP{net.ParseIP(HostAddr), net.IPv6loopback}, nil)
 	if err != nil {
 		return nil, fmt.Errorf("cannot generate certificates: %w", err)
 	}
@@ -213,37 +203,23 @@ func (s *Server) initialise(ctx context.Context) error {
 		return nil
 	}
 	tmp := s.dataDir() + ".new"
-	pwfile := filepath.Join(s.Options.Dir, "initdb-password")
-	defer os.Remove(pwfile) // Only initdb needs it.
-	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o700),
-		os.WriteFile(pwfile, []byte(s.Password), 0o600), s.user.chown(tmp), s.user.chown(pwfile)); err != nil {
+	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o700), s.user.chown(tmp), s.user.chown(s.passwordFile())); err != nil {
 		return fmt.Errorf("cannot prepare data folder: %w", err)
 	}
-	p, err := process.Start(s.spec("initdb", "-D", tmp, "-U", s.Superuser, "--pwfile", pwfile, "-A", "scram-sha-256", "-E", "UTF8", "--locale=C", "--no-sync",
-		"--data-checksums")) // The default depends on the version, and pg_upgrade needs the same setting.
+	// The default for checksums depends on the version, and pg_upgrade needs the same setting.
+	p, err := process.Start(s.spec("initdb", "-D", tmp, "-U", s.Superuser, "--pwfile", s.passwordFile(),
+		"-A", "scram-sha-256", "-E", "UTF8", "--locale=C", "--no-sync", "--data-checksums"))
 	if err != nil {
 		return err
 	}
-	select {
-	case <-p.Done():
-	case <-ctx.Done():
-		p.Kill()
-		return ctx.Err()
-	}
-	if _, err := os.Stat(filepath.Join(tmp, "PG_VERSION")); err != nil {
-		return fmt.Errorf("initdb failed, see %s", s.LogFile)
+	if err := p.WaitForExit(ctx); err != nil {
+		return err
 	}
 	return os.Rename(tmp, s.dataDir())
 }
 
+// start runs postgres on the existing data folder, and waits until it accepts connections.
 func (s *Server) start(ctx context.Context) error {
-	if s.Port == 0 {
-		port, err := process.FreePort()
-		if err != nil {
-			return err
-		}
-		s.Port = port
-	}
 	conf := map[string]string{
 		"listen_addresses": HostAddr, "port": strconv.Itoa(s.Port), "unix_socket_directories": "", "password_encryption": "scram-sha-256",
 		"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off",
@@ -263,9 +239,6 @@ func (s *Server) start(ctx context.Context) error {
 		return err
 	}
 	s.proc = p
-
-	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
-	defer cancel()
 	if err := p.Wait(ctx, func(ctx context.Context) error {
 		c, err := s.Connect(ctx, "postgres")
 		if err != nil {
@@ -280,6 +253,7 @@ func (s *Server) start(ctx context.Context) error {
 	return nil
 }
 
+// spec describes the process of a PostgreSQL program, such as initdb.
 func (s *Server) spec(name string, args ...string) process.Spec {
 	// Downloaded binaries have their own libraries. The environment is fixed, so that PG* variables
 	// of the caller have no effect.

@@ -6,11 +6,9 @@ package process
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,10 +22,8 @@ import (
 // component. Wait reports a process that ends during its start at once.
 const StartTimeout = 15 * time.Minute
 
-const (
-	pollInterval   = 100 * time.Millisecond
-	reportInterval = 30 * time.Second
-)
+// stopGrace is the time between SIGTERM and SIGKILL.
+const stopGrace = 5 * time.Second
 
 // A Spec describes a process.
 type Spec struct {
@@ -53,9 +49,9 @@ type Process struct {
 	err  error
 }
 
-// forks receives functions that fork. One locked thread runs them all, because the kernel sends the
-// parent death signal when the forking thread ends, see prctl(2). Go ends threads that are not
-// locked.
+// forks returns a channel whose functions all run on one thread that never ends. Start forks there,
+// because Linux kills a child when the thread that forked it ends, see PR_SET_PDEATHSIG in prctl(2).
+// The Go runtime can end any other thread.
 var forks = sync.OnceValue(func() chan<- func() {
 	c := make(chan func())
 	go func() {
@@ -116,12 +112,12 @@ func (p *Process) Ended() bool {
 	}
 }
 
-// Signal sends a signal to the process, but not to its group.
-func (p *Process) Signal(sig syscall.Signal) error { return p.cmd.Process.Signal(sig) }
+// Stop sends SIGTERM and waits for the process to end. It kills the group after a grace period.
+func (p *Process) Stop() { p.StopWith(syscall.SIGTERM, stopGrace) }
 
-// Stop sends SIGTERM and waits for the process to end. It kills the group after the grace period.
-func (p *Process) Stop(grace time.Duration) {
-	_ = p.Signal(syscall.SIGTERM)
+// StopWith is Stop with another signal and grace period.
+func (p *Process) StopWith(signal syscall.Signal, grace time.Duration) {
+	_ = p.cmd.Process.Signal(signal) // It fails if the process has ended.
 	select {
 	case <-p.done:
 	case <-time.After(grace):
@@ -141,105 +137,73 @@ func (p *Process) Restart() (*Process, error) {
 	return Start(p.spec)
 }
 
-// Wait polls check until it succeeds. It fails when the process or the context ends first.
-func (p *Process) Wait(ctx context.Context, check func(context.Context) error) error {
-	var ended error
-	err := Poll(ctx, func(ctx context.Context) error {
-		err := check(ctx)
-		if err != nil && p.Ended() {
-			ended = err
-			return nil
-		}
-		return err
-	})
-	switch {
-	case ended != nil:
-		return fmt.Errorf("%s ended before it was ready, see %s: %w", p.spec.Name, p.spec.LogFile, errors.Join(p.err, ended))
-	case err != nil:
-		return fmt.Errorf("%s is not ready, see %s: %w", p.spec.Name, p.spec.LogFile, err)
+// WaitForExit returns an error unless the process exits with status 0. It kills the process if the
+// context ends first.
+func (p *Process) WaitForExit(ctx context.Context) error {
+	select {
+	case <-p.done:
+	case <-ctx.Done():
+		p.Kill()
+	}
+	if p.err != nil {
+		return fmt.Errorf("%s failed, see %s: %w", p.spec.Name, p.spec.LogFile, errors.Join(p.err, ctx.Err()))
 	}
 	return nil
 }
 
-// Poll calls check until it succeeds. When the context ends, it returns the last error of a complete
-// check, which says more than that of the interrupted one.
-func Poll(ctx context.Context, check func(context.Context) error) error {
-	t := time.NewTicker(pollInterval)
-	defer t.Stop()
-	var last error
-	for {
+// Wait polls a readiness check until it succeeds. It fails after StartTimeout, or when the process
+// or the context ends first.
+func (p *Process) Wait(ctx context.Context, check func(context.Context) error) error {
+	ctx, stopPolling := context.WithTimeout(ctx, StartTimeout)
+	defer stopPolling()
+	err := Poll(ctx, func(ctx context.Context) error {
 		err := check(ctx)
-		if err == nil {
-			return nil
-		}
-		if last == nil || ctx.Err() == nil {
-			last = err
-		}
-		select {
-		case <-ctx.Done():
-			return last
-		case <-t.C:
-		}
-	}
-}
-
-// Report returns a check for Poll that also passes its error to report, every 30 seconds.
-func Report(check func(context.Context) error, report func(error)) func(context.Context) error {
-	last := time.Now()
-	return func(ctx context.Context) error {
-		err := check(ctx)
-		if err != nil && time.Since(last) >= reportInterval {
-			last = time.Now()
-			report(err)
+		if p.Ended() {
+			stopPolling()
 		}
 		return err
+	})
+	if err == nil {
+		return nil
 	}
+	if p.Ended() {
+		return fmt.Errorf("%s ended before it was ready, see %s: %w", p.spec.Name, p.spec.LogFile, errors.Join(p.err, err))
+	}
+	return fmt.Errorf("%s is not ready, see %s: %w", p.spec.Name, p.spec.LogFile, err)
+}
+
+// WaitForPort waits until the process accepts TCP connections at an address.
+func (p *Process) WaitForPort(ctx context.Context, address string) error {
+	return p.Wait(ctx, func(ctx context.Context) error {
+		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+		if err != nil {
+			return err
+		}
+		return c.Close()
+	})
 }
 
 // usedPorts has the ports that FreePort has returned.
 var usedPorts sync.Map
 
-// FreePort returns a free TCP port of the loopback interface. It returns each port only once.
-func FreePort() (int, error) {
+// FreePort returns a free TCP port of the loopback interface. It returns each port only once. Like
+// httptest.NewServer, it panics if it cannot listen on that interface.
+func FreePort() int {
 	for {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
-			return 0, fmt.Errorf("cannot find a free port: %w", err)
+			panic(fmt.Errorf("cannot find a free port: %w", err))
 		}
 		port := l.Addr().(*net.TCPAddr).Port
 		_ = l.Close() // Nothing was written.
 		if _, used := usedPorts.LoadOrStore(port, true); !used {
-			return port, nil
+			return port
 		}
 	}
 }
 
 // FreeAddress returns an address of the loopback interface, host and port, with a free port.
-func FreeAddress() (string, error) {
-	port, err := FreePort()
-	return fmt.Sprintf("127.0.0.1:%d", port), err
-}
-
-// probeTransport uses no proxy, and does not verify certificates: the controller manager generates its
-// own in memory. Probes contain no secrets.
-var probeTransport = &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}} //nolint:gosec // See above.
-
-// Probe returns an error unless a health URL answers 200 OK.
-func Probe(ctx context.Context, url string) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return err
-	}
-	rsp, err := probeTransport.RoundTrip(req)
-	if err != nil {
-		return err
-	}
-	defer rsp.Body.Close() // Nothing is read.
-	if rsp.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s answers %s", url, rsp.Status)
-	}
-	return nil
-}
+func FreeAddress() string { return fmt.Sprintf("127.0.0.1:%d", FreePort()) }
 
 // WriteFiles writes private files for a process, as a Secret volume would. It creates missing folders.
 func WriteFiles(dir string, files map[string][]byte) error {

@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
@@ -53,11 +53,10 @@ func (p *Product) configure(ctx context.Context) error {
 		return err
 	}
 	server := p.Plane.Postgres
-	ca := string(server.CABundle)
 	pg := &postgresqlv1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
 	pg.Spec.Host, pg.Spec.HostAddr, pg.Spec.Port = server.Host, &server.HostAddr, int32(server.Port)
-	if ca != "" {
-		pg.Spec.CABundle = &ca
+	if server.Options.TLS {
+		pg.Spec.CABundle = new(string(server.CABundle))
 	} else {
 		pg.Spec.SSLMode = postgresqlv1alpha1.SSLDisable
 	}
@@ -80,10 +79,7 @@ func (p *Product) configure(ctx context.Context) error {
 		return err
 	}
 	if err := p.WaitFor(ctx, "provider configs to be healthy", func(ctx context.Context) error {
-		for _, o := range []interface {
-			client.Object
-			GetCondition(t xpv2.ConditionType) xpv2.Condition
-		}{pg, bao} {
+		for _, o := range []resource.ProviderConfig{pg, bao} {
 			if err := p.Client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 				return fmt.Errorf("cannot get %s: %w", local.Kind(p.Client, o), err)
 			}
@@ -101,17 +97,13 @@ func (p *Product) configure(ctx context.Context) error {
 
 // createManagementRole creates the role and grants of docs/platform/install.md.
 func (p *Product) createManagementRole(ctx context.Context, password string) error {
-	grants, err := os.ReadFile(filepath.Join(p.root, "package", "install", "postgresql-management-role.sql"))
-	if err != nil {
-		return fmt.Errorf("cannot read grants of the management role: %w", err)
-	}
 	conn, err := p.Plane.Postgres.Connect(ctx, "postgres")
 	if err != nil {
 		return fmt.Errorf("cannot connect to PostgreSQL as superuser: %w", err)
 	}
 	defer conn.Close(ctx) // Nothing is left to do with it.
 	for _, sql := range []string{
-		string(grants),
+		install.ManagementRole,
 		"SET log_statement = 'none'", // The next statement contains the password.
 		fmt.Sprintf("ALTER ROLE %s PASSWORD '%s'", pgx.Identifier{ManagementRole}.Sanitize(), password),
 	} {

@@ -44,7 +44,8 @@ func WorkingTree(ctx context.Context) (Source, error) {
 	return Source{Dir: root, Version: Version, Packages: images.Packages()}, nil
 }
 
-// SetFlavour selects the flavour for the next Install. The other flavour must have been uninstalled.
+// SetFlavour selects the Configuration for the next Install: with namespaced composite resources, or
+// with claims. The other flavour must have been uninstalled.
 func (p *Product) SetFlavour(f Flavour) error {
 	switch f {
 	case FlavourComposites, "":
@@ -70,16 +71,18 @@ func (p *Product) Install(ctx context.Context, s Source) error {
 // push builds the packages of a source and pushes them to the registry.
 func (p *Product) push(ctx context.Context, s Source) error {
 	b := images.Local(s.Dir)
-	if s.Version != Version { // Crossplane upgrades a package only if its digest changes.
+	if s.Version != Version {
+		// Crossplane upgrades a package only if its digest changes, so the programs get the version.
 		b.Version, b.Cache = s.Version, filepath.Join(b.Cache, s.Version)
 	}
-	err := p.registry.PushAll(ctx, b, s.Version, s.Packages)
-	if err == nil {
-		p.report("packages are built and pushed as %s", s.Version)
+	if err := p.registry.PushAll(ctx, b, s.Version, s.Packages); err != nil {
+		return err
 	}
-	return err
+	p.report("packages are built and pushed as %s", s.Version)
+	return nil
 }
 
+// install applies the roles, creates or updates the packages that push has pushed, and waits for them.
 func (p *Product) install(ctx context.Context, s Source) error {
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
@@ -95,9 +98,9 @@ func (p *Product) install(ctx context.Context, s Source) error {
 	var installed []images.Package
 	for _, pkg := range s.Packages {
 		if strings.HasPrefix(pkg.Name, Configuration) && pkg.Name != p.configuration {
-			continue // The other flavour.
+			continue // Only the Configuration of the selected flavour is installed.
 		}
-		o, _ := objects(pkg)
+		o, _ := emptyObjects(pkg)
 		if err := local.Retry(ctx, func() error {
 			_, err := controllerutil.CreateOrPatch(ctx, p.Client, o, func() error {
 				o.SetSource(packages.Reference(pkg.Name, s.Version))
@@ -111,7 +114,7 @@ func (p *Product) install(ctx context.Context, s Source) error {
 	}
 	if err := p.WaitFor(ctx, "packages to be healthy at "+s.Version, func(ctx context.Context) error {
 		for _, pkg := range installed {
-			if err := p.healthy(ctx, pkg, packages.Reference(pkg.Name, s.Version)); err != nil {
+			if err := p.checkHealthy(ctx, pkg, packages.Reference(pkg.Name, s.Version)); err != nil {
 				return fmt.Errorf("package %s: %w", pkg.Name, err)
 			}
 		}
@@ -120,15 +123,15 @@ func (p *Product) install(ctx context.Context, s Source) error {
 		return err
 	}
 	p.report("packages are installed as %s", s.Version)
-	kinds, err := s.kinds()
+	crds, err := s.crdNames()
 	if err != nil {
 		return err
 	}
-	return p.Plane.WaitForCRDs(ctx, kinds...)
+	return p.Plane.WaitForCRDs(ctx, crds...)
 }
 
-// objects returns an empty package object with its name, and an empty revision.
-func objects(p images.Package) (pkgv1.Package, pkgv1.PackageRevision) {
+// emptyObjects returns an empty package object with its name, and an empty revision.
+func emptyObjects(p images.Package) (pkgv1.Package, pkgv1.PackageRevision) {
 	meta := metav1.ObjectMeta{Name: p.ObjectName()}
 	switch p.Kind() {
 	case pkgv1.ProviderKind:
@@ -143,9 +146,9 @@ func objects(p images.Package) (pkgv1.Package, pkgv1.PackageRevision) {
 // Dependency returns the name that Crossplane gives to a package that it installs as a dependency.
 func Dependency(pkg string) string { return images.Package{Name: pkg}.ObjectName() }
 
-// healthy returns nil if the active revision of a package has the reference, is healthy and runs.
-func (p *Product) healthy(ctx context.Context, of images.Package, ref string) error {
-	pkg, rev := objects(of)
+// checkHealthy returns nil if the active revision of a package has the reference, is healthy and runs.
+func (p *Product) checkHealthy(ctx context.Context, source images.Package, ref string) error {
+	pkg, rev := emptyObjects(source)
 	if err := p.Client.Get(ctx, client.ObjectKeyFromObject(pkg), pkg); err != nil {
 		return fmt.Errorf("cannot get package: %w", err)
 	}
@@ -164,7 +167,7 @@ func (p *Product) healthy(ctx context.Context, of images.Package, ref string) er
 	if c := pkg.GetCondition(pkgv1.TypeHealthy); c.Status != corev1.ConditionTrue {
 		return fmt.Errorf("it is not healthy: %s %s", c.Reason, c.Message)
 	}
-	if _, program := rev.(pkgv1.PackageRevisionWithRuntime); !program {
+	if _, hasProcess := rev.(pkgv1.PackageRevisionWithRuntime); !hasProcess {
 		return nil
 	}
 	for _, i := range p.Runtime.Instances() {
@@ -175,13 +178,14 @@ func (p *Product) healthy(ctx context.Context, of images.Package, ref string) er
 	return fmt.Errorf("revision %s does not run", rev.GetName())
 }
 
-// kinds returns the names of the CustomResourceDefinitions of the packages, which are in their file
-// names.
-func (s Source) kinds() ([]string, error) {
-	crds, err := filepath.Glob(filepath.Join(s.Dir, "package", "crds", "*.yaml"))
-	definitions, derr := filepath.Glob(filepath.Join(s.Dir, "package", "configuration", "definitions", "*.yaml"))
-	if err := errors.Join(err, derr); err != nil || len(crds) == 0 || len(definitions) == 0 {
-		return nil, fmt.Errorf("cannot find the kinds of the packages in %s: %w", s.Dir, err)
+// crdNames returns the names of the CustomResourceDefinitions of the packages. It derives them from
+// the file names: GROUP_PLURAL.yaml for the provider, and PLURAL.yaml for composite resources.
+func (s Source) crdNames() ([]string, error) {
+	// The only error of Glob is a malformed pattern, which finds no files.
+	crds, _ := filepath.Glob(filepath.Join(s.Dir, "package", "crds", "*.yaml"))
+	definitions, _ := filepath.Glob(filepath.Join(s.Dir, "package", "configuration", "definitions", "*.yaml"))
+	if len(crds) == 0 || len(definitions) == 0 {
+		return nil, fmt.Errorf("cannot find the kinds of the packages in %s", s.Dir)
 	}
 	var names []string
 	for _, f := range crds {

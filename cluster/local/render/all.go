@@ -26,12 +26,16 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local"
 )
 
-// A function composes a resource only when the previous ones are ready. So this file repeats
-// "crossplane render", with the last result as healthy observed resources, until nothing changes.
+// One call of "crossplane render" shows only the first composed resources, because a function composes
+// a resource only when the previous ones are ready. So this file repeats the call until its result
+// stops changing. Each call observes the resources of the previous one, with a made-up healthy status.
 
 // maxSteps stops a function whose result always changes.
 const maxSteps = 30
 
+// healthyCluster has two templates: "status" is the status of a healthy object, and "database" is the
+// object that a TerdutServer names as its database.
+//
 //go:embed healthy.yaml.tmpl
 var healthyCluster string
 
@@ -59,7 +63,8 @@ func (r *Renderer) All(ctx context.Context, documents []byte) ([]byte, error) {
 	var out []object
 	for len(pending) > 0 {
 		o := pending[0]
-		out, pending = append(out, o), pending[1:]
+		pending = pending[1:]
+		out = append(out, o)
 		if isComposite(o) { // A composed resource can be a composite resource too.
 			_, composed, err := r.converge(ctx, o, manifests)
 			if err != nil {
@@ -86,7 +91,10 @@ func (r *Renderer) validate(ctx context.Context, objects []object) error {
 			return fmt.Errorf("%s %q: metadata.name: must be a lower-case DNS name", o.GetKind(), o.GetName())
 		}
 	}
-	if err := r.write("objects.yaml", own...); err != nil || len(own) == 0 {
+	if len(own) == 0 {
+		return nil
+	}
+	if err := r.write("objects.yaml", own...); err != nil {
 		return err
 	}
 	schemas := []string{"crds.yaml"}
@@ -102,14 +110,20 @@ func (r *Renderer) validate(ctx context.Context, objects []object) error {
 // converge returns a composite resource with its final status, and its composed resources.
 func (r *Renderer) converge(ctx context.Context, xr object, manifests []object) (final object, composed []object, err error) {
 	required, err := r.databaseOf(ctx, xr, manifests)
+	if err != nil {
+		return nil, nil, err
+	}
 	xr = xr.DeepCopy()
 	xr.SetGeneration(1)
-	if err := errors.Join(err, r.write("xr.yaml", xr), r.write("required.yaml", required...)); err != nil {
+	if err := errors.Join(r.write("xr.yaml", xr), r.write("required.yaml", required...)); err != nil {
 		return nil, nil, err
 	}
 	for range maxSteps {
 		observed, err := healthy(composed...)
-		if err := errors.Join(err, r.write("observed.yaml", observed...)); err != nil {
+		if err != nil {
+			return nil, nil, err
+		}
+		if err := r.write("observed.yaml", observed...); err != nil {
 			return nil, nil, err
 		}
 		out, err := r.Step(ctx, xr.GetKind(), "xr.yaml", "--include-full-xr", "--observed-resources=observed.yaml", "--required-resources=required.yaml")
@@ -143,7 +157,7 @@ func (r *Renderer) checkReady(o object) error {
 }
 
 // databaseOf returns the healthy Tenant or PostgreSQL cluster that a TerdutServer refers to. If the
-// manifests do not have it, it has default settings.
+// manifests do not have it, it has default settings. For other composite resources it returns nothing.
 func (r *Renderer) databaseOf(ctx context.Context, xr object, manifests []object) ([]object, error) {
 	database := &unstructured.Unstructured{}
 	if err := execute("database", xr, &database.Object); err != nil || database.Object == nil {
@@ -161,7 +175,7 @@ func (r *Renderer) databaseOf(ctx context.Context, xr object, manifests []object
 	if err != nil {
 		return nil, err
 	}
-	tenant.SetUID(metav1.GetControllerOf(composed[0]).UID) // The CLI prints the UID only there.
+	tenant.SetUID(metav1.GetControllerOf(composed[0]).UID) // The CLI prints the UID only in owner references.
 	composed, err = healthy(composed...)
 	return append(composed, tenant), err
 }

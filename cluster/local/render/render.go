@@ -8,12 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/images"
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
@@ -36,7 +34,8 @@ type Renderer struct {
 	processes []*process.Process
 }
 
-// Start builds the tools that are missing. The log gets the progress and warnings.
+// Start returns a Renderer. It builds the tools that are missing, and writes the Compositions and
+// schemas to a temporary folder. The log receives progress and warnings.
 func Start(ctx context.Context, log io.Writer) (r *Renderer, err error) {
 	r = &Renderer{log: log, addresses: map[string]string{}}
 	if r.root, err = toolchain.Root(ctx); err != nil {
@@ -52,10 +51,8 @@ func Start(ctx context.Context, log io.Writer) (r *Renderer, err error) {
 	if r.dir, err = os.MkdirTemp("", "terdut-render-"); err != nil {
 		return nil, fmt.Errorf("cannot create temporary folder: %w", err)
 	}
-	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(r.dir, name), content, 0o600); err != nil {
-			return nil, errors.Join(err, os.RemoveAll(r.dir))
-		}
+	if err := process.WriteFiles(r.dir, files); err != nil {
+		return nil, errors.Join(err, os.RemoveAll(r.dir))
 	}
 	return r, nil
 }
@@ -63,7 +60,7 @@ func Start(ctx context.Context, log io.Writer) (r *Renderer, err error) {
 // Close stops the functions.
 func (r *Renderer) Close() {
 	for _, p := range r.processes {
-		p.Stop(5 * time.Second)
+		p.Stop()
 	}
 	_ = os.RemoveAll(r.dir) // Best effort.
 }
@@ -105,10 +102,7 @@ func (r *Renderer) startFunction(ctx context.Context, name string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	address, err := process.FreeAddress()
-	if err != nil {
-		return "", err
-	}
+	address := process.FreeAddress()
 	p, err := process.Start(process.Spec{
 		Name: name, Path: binary, Dir: r.dir, LogFile: filepath.Join(r.dir, name+".log"),
 		Args: []string{"--insecure", "--address=" + address, "--metrics-address="},
@@ -116,14 +110,7 @@ func (r *Renderer) startFunction(ctx context.Context, name string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	r.addresses[name], r.processes = address, append(r.processes, p)
-	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
-	defer cancel()
-	return address, p.Wait(ctx, func(ctx context.Context) error {
-		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
-		if err != nil {
-			return err
-		}
-		return c.Close()
-	})
+	r.addresses[name] = address
+	r.processes = append(r.processes, p)
+	return address, p.WaitForPort(ctx, address)
 }

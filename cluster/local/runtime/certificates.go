@@ -42,17 +42,17 @@ type certificates struct{ server, client string }
 // revision, and writes them to folders. The names are those that Crossplane's own runtime uses.
 func (r *reconciler) ensureCertificates(ctx context.Context, pr pkgv1.PackageRevisionWithRuntime) (*certificates, error) {
 	parent := pr.GetLabels()[pkgv1.LabelParentPackage]
-	server := pkgv1.GetSecretNameWithSuffix(parent, pkgv1.TLSServerSecretNameSuffix)
-	cl := pkgv1.GetSecretNameWithSuffix(parent, pkgv1.TLSClientSecretNameSuffix)
+	serverSecret := pkgv1.GetSecretNameWithSuffix(parent, pkgv1.TLSServerSecretNameSuffix)
+	clientSecret := pkgv1.GetSecretNameWithSuffix(parent, pkgv1.TLSClientSecretNameSuffix)
 	dir := filepath.Join(r.runtime.o.Dir, "tls")
-	for _, name := range []string{*server, *cl} {
+	for _, name := range []string{*serverSecret, *clientSecret} {
 		if err := r.ensureCertificate(ctx, pr, name, filepath.Join(dir, name)); err != nil {
 			return nil, fmt.Errorf("cannot create TLS Secret %q: %w", name, err)
 		}
 	}
-	pr.SetObservedTLSServerSecretName(server)
-	pr.SetObservedTLSClientSecretName(cl)
-	return &certificates{server: filepath.Join(dir, *server), client: filepath.Join(dir, *cl)}, nil
+	pr.SetObservedTLSServerSecretName(serverSecret)
+	pr.SetObservedTLSClientSecretName(clientSecret)
+	return &certificates{server: filepath.Join(dir, *serverSecret), client: filepath.Join(dir, *clientSecret)}, nil
 }
 
 // ensureCertificate creates a TLS Secret and writes its data to a folder.

@@ -24,8 +24,8 @@ type program struct {
 	env  []string
 }
 
-// fetch extracts the program of a package's image. It extracts no other files, and the program will
-// run as the user of this process.
+// fetch extracts the program of a package's image to a folder, which must be used only for this
+// image. It extracts no other files, and the program will run as the user of this process.
 func fetch(ctx context.Context, ref, dir string) (*program, error) {
 	img, err := crane.Pull(ref, crane.WithContext(ctx))
 	if err != nil {
@@ -35,17 +35,13 @@ func fetch(ctx context.Context, ref, dir string) (*program, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read image config: %w", err)
 	}
-	id, err := img.ConfigName()
-	if err != nil {
-		return nil, fmt.Errorf("cannot read image config: %w", err)
-	}
 	command := slices.Concat(cfg.Config.Entrypoint, cfg.Config.Cmd)
 	if len(command) == 0 {
 		return nil, errors.New("cannot run package: its image has no entrypoint")
 	}
-	p := &program{path: filepath.Join(dir, "bin", id.Hex, filepath.Base(command[0])), args: command[1:], env: cfg.Config.Env}
+	p := &program{path: filepath.Join(dir, filepath.Base(command[0])), args: command[1:], env: cfg.Config.Env}
 	if _, err := os.Stat(p.path); err == nil {
-		return p, nil
+		return p, nil // An earlier start has extracted it.
 	}
 	if err := extract(img, command[0], p.path); err != nil {
 		return nil, fmt.Errorf("cannot extract %s from image: %w", command[0], err)
@@ -58,7 +54,8 @@ func fetch(ctx context.Context, ref, dir string) (*program, error) {
 func extract(img v1.Image, file, path string) error {
 	rc := mutate.Extract(img)
 	defer rc.Close() // It is only read.
-	for tr := tar.NewReader(rc); ; {
+	tr := tar.NewReader(rc)
+	for {
 		h, err := tr.Next()
 		if errors.Is(err, io.EOF) {
 			return os.ErrNotExist

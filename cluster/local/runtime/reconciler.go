@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"path"
 	"path/filepath"
 	"time"
@@ -24,6 +23,10 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
 
+// This file does for a package revision what a Deployment and the kubelet do in a cluster. Reconcile
+// creates its certificates, extracts its program, starts the process and reports its health. When a
+// process ends, the revision is reconciled again, which restarts the process after a back-off.
+
 const (
 	// readyTimeout bounds how long a function takes to listen.
 	readyTimeout = time.Minute
@@ -31,19 +34,18 @@ const (
 	maxPause = 30 * time.Second
 	// stableAfter is how long a process runs until earlier crashes no longer count.
 	stableAfter = time.Minute
-	// maxRestartsWithPorts is after how many crashes the process gets new ports, because another
-	// process may use the previous ones.
+	// maxRestartsWithPorts is the number of restarts with the same ports. Later restarts get new
+	// ports, because the cause of the crashes may be that another process uses one.
 	maxRestartsWithPorts = 3
 )
 
 // An instance is the process of a package revision, across restarts. Runtime.mu protects its
-// fields. Only the reconciler writes them, except for restarts.
+// fields. The reconciler is their only writer, except that Runtime.end resets restarts.
 type instance struct {
-	info      Instance
-	proc      *process.Process
-	started   time.Time
-	listening bool
-	restarts  int
+	info     Instance
+	proc     *process.Process
+	started  time.Time
+	restarts int
 }
 
 func (i *instance) running() bool { return i.proc != nil && !i.proc.Ended() }
@@ -58,7 +60,8 @@ func (i *instance) backOff(now time.Time) time.Duration {
 	if now.Sub(i.started) >= stableAfter {
 		i.restarts = 0
 	}
-	if wait := i.started.Add(min(time.Duration(i.restarts)*time.Second, maxPause)).Sub(now); wait > 0 {
+	pause := min(time.Duration(i.restarts)*time.Second, maxPause)
+	if wait := i.started.Add(pause).Sub(now); wait > 0 {
 		return wait
 	}
 	i.restarts++
@@ -73,8 +76,8 @@ type reconciler struct {
 	runtime     *Runtime
 	// ended receives revisions whose process has ended.
 	ended chan event.GenericEvent
-	// run ends when the runtime stops.
-	run context.Context //nolint:containedctx // The lifetime of goroutines that outlive a reconcile.
+	// stopped is closed when the runtime stops.
+	stopped <-chan struct{}
 }
 
 // Reconcile runs the process of an active package revision, and stops the process of any other.
@@ -118,7 +121,7 @@ func (r *reconciler) remove(key string) {
 	delete(r.runtime.instances, key)
 	r.runtime.mu.Unlock()
 	if inst != nil && inst.proc != nil {
-		inst.proc.Stop(stopGrace)
+		inst.proc.Stop()
 	}
 }
 
@@ -138,22 +141,19 @@ func (r *reconciler) ensure(ctx context.Context, key string, pr pkgv1.PackageRev
 		return 0, fmt.Errorf("cannot parse package reference: %w", err)
 	}
 
-	inst := r.ensureInstance(key, path.Base(ref.Context().RepositoryStr()), pr.GetName())
+	pkg := path.Base(ref.Context().RepositoryStr()) // For example provider-terdut.
+	inst := r.ensureInstance(key, pkg, pr.GetName())
 	if !inst.running() {
 		if pr.GetCondition(pkgv1.TypeRevisionHealthy).Status != corev1.ConditionTrue {
 			return 0, errors.New("the package's objects are not installed yet")
 		}
 		r.runtime.mu.Lock()
-		wait, newPorts := inst.backOff(time.Now()), inst.restarts > maxRestartsWithPorts
+		wait := inst.backOff(time.Now())
 		r.runtime.mu.Unlock()
 		if wait > 0 {
 			return wait, fmt.Errorf("the process has ended and will restart, see %s", inst.info.LogFile)
 		}
-		prog, err := fetch(ctx, ref.Name(), r.runtime.o.Dir)
-		if err != nil {
-			return 0, err
-		}
-		if err := r.start(ctx, inst, pr, prog, certs, newPorts); err != nil {
+		if err := r.start(ctx, inst, pr, ref.Name(), certs); err != nil {
 			return 0, err
 		}
 	}
@@ -162,58 +162,41 @@ func (r *reconciler) ensure(ctx context.Context, key string, pr pkgv1.PackageRev
 		return 0, nil // Crossplane does not connect to providers.
 	}
 	f.Status.Endpoint = inst.info.Address
-	return 0, inst.awaitListening(ctx)
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	return 0, inst.proc.WaitForPort(ctx, inst.info.Address)
 }
 
 // ensureInstance returns the instance of a revision, and adds it on the first call.
 func (r *reconciler) ensureInstance(key, pkg, revision string) *instance {
 	r.runtime.mu.Lock()
+	defer r.runtime.mu.Unlock()
 	inst := r.runtime.instances[key]
 	if inst == nil {
 		inst = &instance{info: Instance{Package: pkg, Revision: revision, LogFile: filepath.Join(r.runtime.o.Logs, pkg+".log")}}
 		r.runtime.instances[key] = inst
 	}
-	r.runtime.mu.Unlock()
 	return inst
 }
 
-// awaitListening waits until the process of a function accepts connections.
-func (i *instance) awaitListening(ctx context.Context) error {
-	if i.listening {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
-	err := i.proc.Wait(ctx, func(ctx context.Context) error {
-		c, err := (&net.Dialer{}).DialContext(ctx, "tcp", i.info.Address)
-		if err != nil {
-			return err
-		}
-		return c.Close()
-	})
-	i.listening = err == nil
-	return err
-}
-
-// start starts the process of a revision with the variables that Crossplane's own runtime sets. It
+// start starts the program in an image with the variables that Crossplane's own runtime sets. It
 // adds addresses, because the packages do not run in pods with their own IP address.
-func (r *reconciler) start(
-	ctx context.Context, inst *instance, pr pkgv1.PackageRevisionWithRuntime, prog *program, certs *certificates, newPorts bool,
-) error {
-	o, info := r.runtime.o, inst.info
+func (r *reconciler) start(ctx context.Context, inst *instance, pr pkgv1.PackageRevisionWithRuntime, image string, certs *certificates) error {
+	o := r.runtime.o
+	prog, err := fetch(ctx, image, filepath.Join(o.Dir, "bin", pr.GetName()))
+	if err != nil {
+		return err
+	}
+	r.runtime.mu.Lock()
+	info, restarts := inst.info, inst.restarts
+	r.runtime.mu.Unlock()
 	_, isFunction := pr.(*pkgv1.FunctionRevision)
-	// A restarted process keeps its ports, as behind a Service. Crossplane may be connecting to
-	// them.
-	if info.MetricsAddress == "" || newPorts {
-		addresses := []*string{&info.MetricsAddress, &info.HealthAddress}
+	// A restarted process keeps its ports, as behind a Service, because Crossplane may be
+	// connecting to them.
+	if firstStart := inst.proc == nil; firstStart || restarts > maxRestartsWithPorts {
+		info.MetricsAddress, info.HealthAddress = process.FreeAddress(), process.FreeAddress()
 		if isFunction {
-			addresses = append(addresses, &info.Address)
-		}
-		for _, a := range addresses {
-			var err error
-			if *a, err = process.FreeAddress(); err != nil {
-				return err
-			}
+			info.Address = process.FreeAddress()
 		}
 	}
 	parent := pr.GetLabels()[pkgv1.LabelParentPackage]
@@ -253,13 +236,13 @@ func (r *reconciler) start(
 	}
 	info.PID = proc.Pid()
 	r.runtime.mu.Lock()
-	inst.info, inst.proc, inst.started, inst.listening = info, proc, time.Now(), false
+	inst.info, inst.proc, inst.started = info, proc, time.Now()
 	r.runtime.mu.Unlock()
 	go func() {
 		<-proc.Done()
 		select {
 		case r.ended <- event.GenericEvent{Object: pr}:
-		case <-r.run.Done():
+		case <-r.stopped:
 		}
 	}()
 	return nil

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -23,9 +22,6 @@ import (
 
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
-
-// stopGrace is the time between SIGTERM and SIGKILL.
-const stopGrace = 5 * time.Second
 
 // Options of a runtime.
 type Options struct {
@@ -56,7 +52,7 @@ type Runtime struct {
 	o Options
 
 	mu        sync.Mutex
-	instances map[string]*instance
+	instances map[string]*instance // By kind and name of the revision.
 }
 
 // Setup adds a runtime to a manager. The context must end when the manager stops. Later failures are
@@ -68,7 +64,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) (*Runtime, error) {
 		"function": func() pkgv1.PackageRevisionWithRuntime { return &pkgv1.FunctionRevision{} },
 	} {
 		ended := make(chan event.GenericEvent)
-		rec := &reconciler{kind: kind, newRevision: newRevision, client: mgr.GetClient(), runtime: r, ended: ended, run: ctx}
+		rec := &reconciler{kind: kind, newRevision: newRevision, client: mgr.GetClient(), runtime: r, ended: ended, stopped: ctx.Done()}
 		if err := ctrl.NewControllerManagedBy(mgr).
 			Named(kind).
 			For(newRevision()).
@@ -89,7 +85,7 @@ func (r *Runtime) Stop() {
 	var wg sync.WaitGroup
 	for _, i := range all {
 		if i.proc != nil {
-			wg.Go(func() { i.proc.Stop(stopGrace) })
+			wg.Go(i.proc.Stop)
 		}
 	}
 	wg.Wait()
@@ -126,20 +122,16 @@ func (r *Runtime) Instances() []Instance {
 }
 
 // Kill kills the processes of a package. They are restarted at once.
-func (r *Runtime) Kill(pkg string) error {
-	_, err := r.end(pkg, (*process.Process).Kill)
-	return err
-}
+func (r *Runtime) Kill(pkg string) error { return r.end(pkg, (*process.Process).Kill) }
 
 // Restart stops the processes of a package and waits until a new one runs.
 func (r *Runtime) Restart(ctx context.Context, pkg string) error {
-	old, err := r.end(pkg, func(p *process.Process) { p.Stop(stopGrace) })
-	if err != nil {
+	if err := r.end(pkg, (*process.Process).Stop); err != nil {
 		return err
 	}
 	return process.Poll(ctx, func(context.Context) error {
 		for _, i := range r.Instances() {
-			if i.Package == pkg && !slices.Contains(old, i.PID) {
+			if i.Package == pkg {
 				return nil
 			}
 		}
@@ -147,23 +139,23 @@ func (r *Runtime) Restart(ctx context.Context, pkg string) error {
 	})
 }
 
-// end ends the running processes of a package and returns their IDs.
-func (r *Runtime) end(pkg string, end func(*process.Process)) ([]int, error) {
+// end calls stop for the running processes of a package and returns when they have ended. The
+// reconciler then starts new processes.
+func (r *Runtime) end(pkg string, stop func(*process.Process)) error {
 	r.mu.Lock()
-	var ids []int
 	var running []*process.Process
 	for _, i := range r.instances {
 		if i.running() && i.info.Package == pkg {
-			ids, running = append(ids, i.info.PID), append(running, i.proc)
+			running = append(running, i.proc)
 			i.restarts = 0 // This is not a crash, so the next start needs no pause.
 		}
 	}
 	r.mu.Unlock()
 	if len(running) == 0 {
-		return nil, fmt.Errorf("package %q is not running", pkg)
+		return fmt.Errorf("package %q is not running", pkg)
 	}
 	for _, p := range running {
-		end(p)
+		stop(p)
 	}
-	return ids, nil
+	return nil
 }

@@ -123,7 +123,7 @@ func TestReconcile(t *testing.T) {
 	if img, err = mutate.Config(img, v1.Config{Entrypoint: []string{"/sleep", "600"}}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := registry.Push(ctx, "provider-sleep", "v0.1.0", img); err != nil {
+	if err := registry.Push(ctx, "provider-sleep", "v0.1.0", img); err != nil {
 		t.Fatal(err)
 	}
 
@@ -149,7 +149,7 @@ func TestReconcile(t *testing.T) {
 	t.Cleanup(r.Stop)
 	rec := &reconciler{
 		kind: "provider", newRevision: func() pkgv1.PackageRevisionWithRuntime { return &pkgv1.ProviderRevision{} },
-		client: kube, runtime: r, ended: make(chan event.GenericEvent, 10), run: ctx,
+		client: kube, runtime: r, ended: make(chan event.GenericEvent, 10), stopped: ctx.Done(),
 	}
 	reconciled := func() []Instance {
 		t.Helper()

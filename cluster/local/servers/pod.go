@@ -11,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,7 +43,7 @@ func (p *pod) runs(kubePod *corev1.Pod) bool { return kubePod.UID == p.uid && !p
 
 func (p *pod) stop() {
 	p.ready.Store(false)
-	p.proc.Stop(stopGrace)
+	p.proc.Stop()
 	_ = os.RemoveAll(p.dir)
 }
 
@@ -53,7 +54,7 @@ func (s *Servers) Reconcile(ctx context.Context, req reconcile.Request) (reconci
 	if client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, fmt.Errorf("cannot get Pod: %w", err)
 	}
-	deleted := err != nil || kubePod.DeletionTimestamp != nil
+	deleted := kerrors.IsNotFound(err) || kubePod.DeletionTimestamp != nil
 
 	s.mu.Lock()
 	p := s.pods[req.NamespacedName]
@@ -70,32 +71,23 @@ func (s *Servers) Reconcile(ctx context.Context, req reconcile.Request) (reconci
 	}
 	if p == nil {
 		if p, err = s.start(ctx, kubePod); err != nil {
-			return reconcile.Result{RequeueAfter: retryPeriod}, s.report(ctx, kubePod, err)
+			return s.report(ctx, kubePod, err)
 		}
 		s.mu.Lock()
 		s.pods[req.NamespacedName] = p
 		s.mu.Unlock()
 	}
 
-	limited, cancel := context.WithTimeout(ctx, probeTimeout)
+	probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	err = process.Probe(limited, "http://"+p.address+"/healthz")
-	p.ready.Store(err == nil)
-	if err != nil {
-		return reconcile.Result{RequeueAfter: retryPeriod}, s.report(ctx, kubePod, err)
-	}
-	return reconcile.Result{RequeueAfter: probePeriod}, s.report(ctx, kubePod, nil)
+	problem := process.Probe(probeCtx, "http://"+p.address+"/healthz")
+	p.ready.Store(problem == nil)
+	return s.report(ctx, kubePod, problem)
 }
 
 // start starts the server of a Pod. It fails until all Secrets and ConfigMaps of the Pod exist.
-func (s *Servers) start(ctx context.Context, kubePod *corev1.Pod) (p *pod, err error) {
+func (s *Servers) start(ctx context.Context, kubePod *corev1.Pod) (_ *pod, err error) {
 	dir := filepath.Join(s.o.Dir, string(kubePod.UID))
-	p = &pod{uid: kubePod.UID, dir: dir}
-	for _, a := range []*string{&p.address, &p.control} {
-		if *a, err = process.FreeAddress(); err != nil {
-			return nil, err
-		}
-	}
 	defer func() {
 		if err != nil {
 			_ = os.RemoveAll(dir) // It can contain Secrets.
@@ -105,7 +97,8 @@ func (s *Servers) start(ctx context.Context, kubePod *corev1.Pod) (p *pod, err e
 	if err != nil {
 		return nil, err
 	}
-	// The last value of a variable wins. In a cluster, all Pods use the same port.
+	p := &pod{uid: kubePod.UID, dir: dir, address: process.FreeAddress(), control: process.FreeAddress()}
+	// All processes share one IP address, so these variables override the port in the Pod's spec.
 	env = append(env, "TERDUT_LISTEN_ADDR="+p.address, "TERDUT_CONTROL_ADDR="+p.control)
 	p.proc, err = process.Start(process.Spec{
 		Name: kubePod.Name, Path: s.o.Binary, Env: env, Dir: dir, LogFile: filepath.Join(s.o.Logs, AppName+"-"+kubePod.Namespace+"-"+kubePod.Name+".log"),
@@ -196,30 +189,23 @@ func (s *Servers) mount(ctx context.Context, name client.ObjectKey, items []core
 	return process.WriteFiles(dir, files)
 }
 
-// report sets the status of a Pod like a kubelet. The problem is nil if the Pod is ready.
-func (s *Servers) report(ctx context.Context, kubePod *corev1.Pod, problem error) error {
-	status, message := corev1.ConditionTrue, ""
+// report sets the status of a Pod like a kubelet, and schedules the next probe. The problem is nil if
+// the Pod is ready.
+func (s *Servers) report(ctx context.Context, kubePod *corev1.Pod, problem error) (reconcile.Result, error) {
+	ready := corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}
+	next := reconcile.Result{RequeueAfter: probePeriod}
 	if problem != nil {
-		status, message = corev1.ConditionFalse, problem.Error()
+		ready.Status, ready.Message = corev1.ConditionFalse, problem.Error()
+		next.RequeueAfter = retryPeriod
 	}
-	before := kubePod.DeepCopy()
-	kubePod.Status.Phase = corev1.PodRunning
-	for _, t := range []corev1.PodConditionType{corev1.ContainersReady, corev1.PodReady} {
-		i := slices.IndexFunc(kubePod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == t })
-		if i < 0 {
-			i = len(kubePod.Status.Conditions)
-			kubePod.Status.Conditions = append(kubePod.Status.Conditions, corev1.PodCondition{Type: t})
-		}
-		if c := &kubePod.Status.Conditions[i]; c.Status != status || c.Message != message {
-			c.Status, c.Message, c.LastTransitionTime = status, message, metav1.Now()
-		}
+	if slices.ContainsFunc(kubePod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == ready.Type && c.Status == ready.Status && c.Message == ready.Message
+	}) {
+		return next, nil
 	}
-	patch := client.MergeFrom(before)
-	if data, err := patch.Data(kubePod); err != nil || string(data) == "{}" {
-		return err
-	}
-	if err := s.client.Status().Patch(ctx, kubePod, patch); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot update status of Pod: %w", err)
-	}
-	return nil
+	containersReady := ready
+	containersReady.Type = corev1.ContainersReady
+	patch := client.MergeFrom(kubePod.DeepCopy())
+	kubePod.Status.Phase, kubePod.Status.Conditions = corev1.PodRunning, []corev1.PodCondition{containersReady, ready}
+	return next, client.IgnoreNotFound(s.client.Status().Patch(ctx, kubePod, patch))
 }

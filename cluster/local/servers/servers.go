@@ -18,7 +18,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -28,9 +27,6 @@ import (
 
 // AppName is the value of the label app.kubernetes.io/name of on-call servers.
 const AppName = "terdut-server"
-
-// stopGrace is the time between SIGTERM and SIGKILL.
-const stopGrace = 5 * time.Second
 
 // Options of Servers.
 type Options struct {
@@ -50,7 +46,8 @@ type Servers struct {
 
 	mu   sync.Mutex
 	pods map[types.NamespacedName]*pod
-	next int
+	// requests counts the requests of the proxy, for round-robin load balancing.
+	requests int
 }
 
 // Setup adds the controller to a manager and starts the proxy. The manager's cache must have only the
@@ -82,8 +79,6 @@ func (s *Servers) ProxyURL() *url.URL {
 
 // An Instance is a running server.
 type Instance struct {
-	// Pod that the server belongs to.
-	Pod types.NamespacedName
 	// URL of the server, and Control of the stand-in's control API, see test/terdutserver.
 	URL, Control string
 }
@@ -102,9 +97,8 @@ func (s *Servers) Instances(ctx context.Context, service types.NamespacedName) (
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range l.Items {
-		n := client.ObjectKeyFromObject(&l.Items[i])
-		if p := s.pods[n]; p != nil && p.ready.Load() {
-			out = append(out, Instance{Pod: n, URL: "http://" + p.address, Control: "http://" + p.control})
+		if p := s.pods[client.ObjectKeyFromObject(&l.Items[i])]; p != nil && p.ready.Load() {
+			out = append(out, Instance{URL: "http://" + p.address, Control: "http://" + p.control})
 		}
 	}
 	return out, nil
@@ -124,9 +118,9 @@ func (s *Servers) handler() http.Handler {
 			http.Error(w, "this proxy supports only http URLs", http.StatusNotImplemented)
 			return
 		}
-		name := strings.Split(strings.TrimSuffix(r.URL.Hostname(), ".cluster.local"), ".")
-		if len(name) == 3 && name[2] == "svc" {
-			target, err := s.target(r.Context(), types.NamespacedName{Namespace: name[1], Name: name[0]}, r.URL.Port())
+		labels := strings.Split(strings.TrimSuffix(r.URL.Hostname(), ".cluster.local"), ".")
+		if len(labels) == 3 && labels[2] == "svc" { // The host is NAME.NAMESPACE.svc.
+			target, err := s.target(r.Context(), types.NamespacedName{Namespace: labels[1], Name: labels[0]}, r.URL.Port())
 			if err != nil {
 				fail(w, r, err)
 				return
@@ -137,7 +131,7 @@ func (s *Servers) handler() http.Handler {
 	})
 }
 
-// target returns the address of a ready server of a Service, in turn.
+// target returns the address of a ready server of a Service. It selects the servers round-robin.
 func (s *Servers) target(ctx context.Context, service types.NamespacedName, port string) (string, error) {
 	svc := &corev1.Service{}
 	if err := s.client.Get(ctx, service, svc); err != nil {
@@ -156,6 +150,6 @@ func (s *Servers) target(ctx context.Context, service types.NamespacedName, port
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.next++
-	return strings.TrimPrefix(ready[s.next%len(ready)].URL, "http://"), nil
+	s.requests++
+	return strings.TrimPrefix(ready[s.requests%len(ready)].URL, "http://"), nil
 }

@@ -81,7 +81,7 @@ func startServer(dir string, major int, mods ...func(*postgres.Options)) (*testS
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	o := postgres.Options{
-		Dir: dir, TLS: true, Major: major, CertificateHosts: []string{postgres.Host, postgres.HostAddr, "::1"}, Conf: map[string]string{
+		Dir: dir, TLS: true, Major: major, Conf: map[string]string{
 			"log_statement": "all", "log_connections": "on", "log_lock_waits": "on", "log_line_prefix": "%m [%p] %u@%d ",
 			"max_prepared_transactions": "2", "listen_addresses": postgres.HostAddr + ",::1",
 			"autovacuum": "off", // DROP DATABASE WITH (FORCE) fails while a worker is in the database.

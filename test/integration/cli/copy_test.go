@@ -294,8 +294,7 @@ func TestWithPGDumpCopyMovesToANewerServer(t *testing.T) {
 
 func TestWithPgBouncerCopyMustBypassThePooler(t *testing.T) {
 	w := newTenantServer(t)
-	port, err := process.FreePort()
-	w.check(err)
+	port := process.FreePort()
 	w.admin("postgres", "CREATE ROLE pgbouncer LOGIN PASSWORD 'pooler'")
 	for name, sql := range map[string]string{"orders": "CREATE TABLE t AS SELECT 1", "staging": ""} {
 		w.tenant(name, "GRANT CONNECT ON DATABASE "+name+" TO pgbouncer;"+sql)

@@ -39,10 +39,7 @@ func startPooledServer(t *testing.T) int {
 	t.Cleanup(server.Stop)
 	execute(t, "postgres", "CREATE ROLE pgbouncer LOGIN PASSWORD 'pooler'")
 
-	port, err := process.FreePort()
-	if err != nil {
-		t.Fatal(err)
-	}
+	port := process.FreePort()
 	pooler, err := process.Start(process.Spec{Name: "pgbouncer", Path: "../../pgbouncer/run", LogFile: filepath.Join(dir, "pgbouncer.log"),
 		Args: []string{dir, strconv.Itoa(server.Port), strconv.Itoa(port)}})
 	if err != nil {

@@ -60,23 +60,28 @@ func (c *cli) run(ctx context.Context) error {
 	if err := p.ApplyFile(ctx, "examples/tenant/namespace.yaml"); err != nil {
 		return err
 	}
-	shell, err := newShell(ctx, p)
+	if err := os.WriteFile(filepath.Join(p.Plane.Dir, "tenant.yaml"), []byte(manifest), 0o600); err != nil {
+		return err
+	}
+	env, err := environment(ctx, p)
 	if err != nil {
 		return err
 	}
 	var steps []step
 	for _, command := range commands {
-		s, err := shell.run(ctx, command)
-		if err != nil {
-			return err
-		}
-		steps = append(steps, s)
+		script := command
 		if strings.Contains(command, "--for=condition=Ready") {
-			// The status follows its conditions a moment later.
-			if _, err := shell.run(ctx, "kubectl -n shop wait tenant/orders --for=jsonpath='{.status.phase}'=Ready --timeout=5m"); err != nil {
-				return err
-			}
+			// The phase changes a moment after the condition. The recording does not show this wait.
+			script += "; kubectl -n shop wait tenant/orders --for=jsonpath='{.status.phase}'=Ready --timeout=5m >/dev/null"
 		}
+		start := time.Now()
+		bash := exec.CommandContext(ctx, "bash", "-euc", script)
+		bash.Dir, bash.Env = p.Plane.Dir, env
+		output, err := bash.CombinedOutput()
+		if err != nil {
+			return fmt.Errorf("cannot record %q: %w\n%s", command, err, output)
+		}
+		steps = append(steps, step{command: command, output: string(output), took: time.Since(start)})
 	}
 	if err := os.MkdirAll(filepath.Dir(c.Output), 0o755); err != nil {
 		return fmt.Errorf("cannot create folder of the recording: %w", err)
@@ -84,14 +89,8 @@ func (c *cli) run(ctx context.Context) error {
 	return os.WriteFile(c.Output, render(steps), 0o644)
 }
 
-// A shell runs commands in a folder with the manifest.
-type shell struct {
-	dir         string
-	environment []string
-}
-
-// newShell returns a shell with kubectl, its plugin and psql.
-func newShell(ctx context.Context, p *product.Product) (*shell, error) {
+// environment returns the variables of a shell with kubectl, its plugin and psql.
+func environment(ctx context.Context, p *product.Product) ([]string, error) {
 	bin, err := p.InstallKubectl(ctx, os.Stderr)
 	if err != nil {
 		return nil, err
@@ -100,20 +99,6 @@ func newShell(ctx context.Context, p *product.Product) (*shell, error) {
 	if err != nil {
 		return nil, err
 	}
-	environment := append(os.Environ(),
-		"PATH="+strings.Join([]string{bin, postgresBin, os.Getenv("PATH")}, string(filepath.ListSeparator)),
-		"KUBECONFIG="+p.Plane.Kubeconfig, "PSQL_PAGER=",
-	)
-	return &shell{dir: p.Plane.Dir, environment: environment}, os.WriteFile(filepath.Join(p.Plane.Dir, "tenant.yaml"), []byte(manifest), 0o600)
-}
-
-func (s *shell) run(ctx context.Context, command string) (step, error) {
-	start := time.Now()
-	c := exec.CommandContext(ctx, "bash", "-euc", command)
-	c.Dir, c.Env = s.dir, s.environment
-	output, err := c.CombinedOutput()
-	if err != nil {
-		return step{}, fmt.Errorf("cannot record %q: %w\n%s", command, err, output)
-	}
-	return step{command: command, output: string(output), took: time.Since(start)}, nil
+	path := strings.Join([]string{bin, postgresBin, os.Getenv("PATH")}, string(filepath.ListSeparator))
+	return append(os.Environ(), "PATH="+path, "KUBECONFIG="+p.Plane.Kubeconfig, "PSQL_PAGER="), nil
 }

@@ -8,13 +8,16 @@ import (
 	"time"
 )
 
-// Sizes in pixels, times in seconds.
+// Layout of the terminal in the recording. All but columns are in pixels.
 const (
 	columns    = 104
 	charWidth  = 8.4
 	lineHeight = 20
 	margin     = 18
+)
 
+// Timing of the animation, in seconds.
+const (
 	perChar      = 0.015
 	afterCommand = 0.2
 	afterOutput  = 0.8
@@ -42,8 +45,9 @@ type line struct {
 	Chars     int
 }
 
-// The font is one of the reader's machine, so textLength gives it the same width everywhere. Without
-// animations, all lines are visible.
+// svg is the template of the recording. CSS animations show each line at its time. A command looks
+// typed because a rectangle covers it and shrinks by one character at a time. textLength gives a line
+// the same width in every font.
 var svg = template.Must(template.New("").Parse(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {{.Width}} {{.Height}}"
  width="{{.Width}}" height="{{.Height}}" role="img">
 <title>{{.Title}}</title>

@@ -13,7 +13,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
@@ -90,14 +89,13 @@ func startAlertmanager(t *testing.T, url []byte) (p *process.Process, address st
 	config = regexp.MustCompile(`url_file: \S+/shop-webhook/url`).ReplaceAllLiteral(config, []byte(source))
 	must(os.WriteFile(filepath.Join(dir, "alertmanager.yml"), config, 0o600))
 	must(os.WriteFile(filepath.Join(dir, "url"), url, 0o600))
-	address, err = process.FreeAddress()
-	must(err)
+	address = process.FreeAddress()
 	p, err = process.Start(process.Spec{
 		Name: "alertmanager", Path: program, Dir: dir, LogFile: filepath.Join(dir, "log"),
 		Args: []string{"--config.file=alertmanager.yml", "--storage.path=data", "--cluster.listen-address=", "--web.listen-address=" + address},
 	})
 	must(err)
-	t.Cleanup(func() { p.Stop(5 * time.Second) })
+	t.Cleanup(p.Stop)
 	return p, address
 }
 
