@@ -41,7 +41,7 @@ func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
 // ConfigGroup describes the namespaced and the cluster-scoped kind of provider config. The reader live
 // has no cache.
 func ConfigGroup(kube, live client.Reader, o setup.Options) setup.ConfigGroup {
-	p := &prober{kube: kube, live: live, postgres: o.Postgres, controlPlane: o.ControlPlane, someNamespaces: o.SomeNamespaces}
+	p := &prober{Options: o, kube: kube, logins: LoginChecker{Kube: kube, Live: live, ControlPlane: o.ControlPlane}}
 	return setup.ConfigGroup{
 		GroupVersion: v1alpha1.SchemeGroupVersion,
 		Users:        []schema.GroupVersionKind{v1alpha1.PGDatabaseGroupVersionKind, v1alpha1.PGLoginGroupVersionKind},
@@ -53,66 +53,76 @@ func ConfigGroup(kube, live client.Reader, o setup.Options) setup.ConfigGroup {
 }
 
 type prober struct {
-	kube, live     client.Reader
-	postgres       *connect.Postgres
-	controlPlane   string
-	someNamespaces bool
+	setup.Options
+
+	kube   client.Reader
+	logins LoginChecker
 }
 
-// probe connects to the server and writes the result into the status. It reports whether the
-// provider can use the server.
+// probe checks the server and its registry, writes the result into the status, and disables unlisted
+// logins. It reports whether the provider can use the server.
 func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	status := statusOf(pc)
 	status.ObservedGeneration = pc.GetGeneration()
 
-	c := connect.PostgresConfigOf(pc)
-	i, err := p.postgres.Instance(ctx, c)
+	cfg := connect.PostgresConfigOf(pc)
+	instance, err := p.Postgres.Instance(ctx, cfg)
 	if err != nil {
 		return unhealthy(pc, err)
 	}
-	r, err := i.Probe(ctx)
+	result, err := instance.Probe(ctx)
 	if err != nil {
 		return unhealthy(pc, err)
-	}
-	reason, message := healthOf(r)
-	// The heartbeat is a timestamp in the status and on the server. It reveals a restored copy of the cluster.
-	h, err := i.Beat(ctx, c.Heartbeat)
-	if err == nil && !h.Next.IsZero() {
-		status.Heartbeat = &v1alpha1.Heartbeat{Last: metav1.NewMicroTime(h.Last), Next: metav1.NewMicroTime(h.Next)}
-	}
-	if err == nil {
-		err = acceptChange(ctx, i, c)
-	}
-	if err != nil && reason == v1alpha1.ReasonProbed {
-		reason, message = ReasonOf(err), err.Error()
-	}
-	existing := p.existing
-	if p.someNamespaces || errors.Is(err, postgresql.ErrRestoredCopy) {
-		existing = nil // Databases can have objects that the provider does not see.
 	}
 	s := &status.Server
-	s.ServerVersion, s.ServerIdentity, s.TLS, s.MissingPrivileges = r.VersionString(), r.Identity, r.TLSVersion, r.Missing
-	// After an error, the last results stay. Beat reports problems with the registry.
-	if retained, err := i.CountRetained(ctx, p.controlPlane, existing); err == nil {
+	s.ServerVersion, s.ServerIdentity, s.TLS, s.MissingPrivileges = result.VersionString(), result.Identity, result.TLSVersion, result.Missing
+	reason, message := healthOf(result)
+	registryErr := checkRegistry(ctx, instance, cfg)
+	if registryErr != nil && reason == v1alpha1.ReasonProbed {
+		reason, message = ReasonOf(registryErr), registryErr.Error()
+	}
+
+	// A database without a PGDatabase counts as retained, unless this provider may not see all of them.
+	existing := p.existing
+	if p.SomeNamespaces || errors.Is(registryErr, postgresql.ErrRestoredCopy) {
+		existing = nil
+	}
+	// If one of the following reads fails, the status keeps its last result.
+	if retained, err := instance.CountRetained(ctx, p.ControlPlane, existing); err == nil {
 		s.RetainedDatabases = retained
 	}
-	if warnings, err := i.Warnings(ctx); err == nil {
+	if warnings, err := instance.Warnings(ctx); err == nil {
 		s.Warnings = nil
 		for _, w := range warnings {
 			s.Warnings = append(s.Warnings, v1alpha1.ServerWarning(w))
 		}
 	}
-	if reason == v1alpha1.ReasonProbed { // Never in a restored copy, whose Tenants can be outdated.
-		if err := p.disableUnlisted(ctx, pc, i); err != nil {
+	if reason == v1alpha1.ReasonProbed { // Never in a restored copy of the cluster, whose Tenants can be outdated.
+		unlisted, err := p.logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool {
+			_, config, _ := connect.ConfigRef(db)
+			return config == client.ObjectKeyFromObject(pc)
+		})
+		if err != nil {
 			ctrl.LoggerFrom(ctx).Error(err, "cannot check for logins that no Tenant lists")
+		}
+		if err == nil || len(unlisted) > 0 {
+			status.UnlistedLogins = unlisted
 		}
 	}
 	return setup.SetProbeResult(pc, reason, message)
 }
 
-// acceptChange stores the new identities of an upgraded or restored server if an administrator allows
-// it. Otherwise it reports the change, which is an error if it affects the whole server.
-func acceptChange(ctx context.Context, i *postgresql.Instance, c *connect.PostgresConfig) error {
+// checkRegistry fails if the Kubernetes cluster is a restored copy, which the heartbeat reveals, or if
+// the server was upgraded or restored from a dump. Such a change gives databases and roles new
+// identities. The status shows it until an administrator accepts it in spec.adoptions.
+func checkRegistry(ctx context.Context, i *postgresql.Instance, c *connect.PostgresConfig) error {
+	h, err := i.Beat(ctx, c.Heartbeat)
+	if err != nil {
+		return err
+	}
+	if !h.Next.IsZero() {
+		statusOf(c.Object).Heartbeat = &v1alpha1.Heartbeat{Last: metav1.NewMicroTime(h.Last), Next: metav1.NewMicroTime(h.Next)}
+	}
 	change, err := i.AcceptChange(ctx, commonv1alpha1.Adopted(c.Server.Adoptions, commonv1alpha1.AdoptionFromServer))
 	if err != nil {
 		return err
@@ -123,20 +133,20 @@ func acceptChange(ctx context.Context, i *postgresql.Instance, c *connect.Postgr
 		return nil
 	}
 	s.Change = &v1alpha1.ServerChange{From: commonv1alpha1.AdoptionFromServer + change.ID, Databases: change.Databases, Roles: change.Roles}
-	if !change.OtherServer {
+	if !change.OtherServer { // Only single databases or roles are affected.
 		return nil
 	}
 	return fmt.Errorf("%w. If it has the data that applications must use, add `- from: %s` under spec.adoptions", postgresql.ErrServerChanged, s.Change.From)
 }
 
-// ChangeAccepted reports whether the update of a provider config ends a change of its server.
+// ChangeAccepted reports whether the update of a provider config shows that a change of its server was accepted.
 func ChangeAccepted(u event.UpdateEvent) bool {
 	was, is := statusOf(u.ObjectOld.(resource.ProviderConfig)), statusOf(u.ObjectNew.(resource.ProviderConfig))
 	return was.Server.Change != nil && is.Server.Change == nil
 }
 
-// existing returns the UIDs of all PGDatabases, and of the composites that control them. A new
-// PGDatabase of a composite does not hold its database until its first successful reconcile.
+// existing returns the UIDs of all PGDatabases, and of the composites that control them. The registry
+// has only the composite's UID for a recreated PGDatabase, until its first successful reconcile.
 func (p *prober) existing(ctx context.Context) (map[string]bool, error) {
 	l := &v1alpha1.PGDatabaseList{}
 	if err := p.kube.List(ctx, l, client.UnsafeDisableDeepCopy); err != nil {
@@ -169,7 +179,8 @@ func retainedMetric(kube client.Reader) prometheus.Collector {
 			// Some hosted servers hide their identity.
 			registry := [2]string{cmp.Or(s.ServerIdentity, fmt.Sprint(spec.Host, " ", spec.Port)), spec.RegistryDatabase}
 			if !counted[registry] && s.RetainedDatabases > 0 {
-				total, counted[registry] = total+s.RetainedDatabases, true
+				total += s.RetainedDatabases
+				counted[registry] = true
 			}
 		}
 		for _, c := range clusterConfigs.Items {

@@ -105,3 +105,38 @@ func TestUnlistedLoginIsDisabled(t *testing.T) {
 	stillOpen(t, previous)
 	stillOpen(t, current)
 }
+
+// TestAdoptionDisablesUnlistedLogins verifies that a Tenant that returns with fewer logins does not wait
+// for the probe of the provider config.
+func TestAdoptionDisablesUnlistedLogins(t *testing.T) {
+	r := newRotated(t, "shop_returns", time.Hour)
+	unlisted, listed := r.addLogin(t, v1alpha1.AccessReadOnly), r.login(t, "shop_returns_listed", r.db.Name, v1alpha1.AccessReadOnly)
+	r.expect(t, listed, xpv2.ReasonAvailable)
+	ended, kept := r.session(t, unlisted.Name, firstPassword), r.session(t, listed.Name, firstPassword)
+	for _, l := range []*v1alpha1.PGLogin{unlisted, listed} {
+		change(t, r.cluster, l, func(l *v1alpha1.PGLogin) { l.Finalizers = nil })
+		r.delete(t, l)
+	}
+	execute(t, "terdut", "UPDATE terdut_registry.object SET owner_uid = 'earlier', owner_name = 'returns', state = 'retained' WHERE name LIKE 'shop_returns%'")
+
+	tenant := &composites.Tenant{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "returns"}}
+	tenant.Spec.Logins = []composites.TenantLogin{{Name: "listed"}}
+	// The Go type of a Tenant has no resourceRefs, so an XTenant controls the PGDatabase.
+	composite := &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": composites.SchemeGroupVersion.String(), "kind": "XTenant", "metadata": map[string]any{"namespace": "shop", "name": "returns", "uid": "new"},
+		"spec": map[string]any{"resourceRefs": []any{map[string]any{"apiVersion": v1alpha1.SchemeGroupVersion.String(), "kind": "PGDatabase", "name": r.db.Name}}},
+	}}
+	if err := errors.Join(composites.AddToScheme(r.kube.Scheme()), r.kube.Create(t.Context(), tenant), r.kube.Create(t.Context(), composite)); err != nil {
+		t.Fatal(err)
+	}
+	change(t, r.cluster, &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, func(pc *v1alpha1.ClusterProviderConfig) {
+		pc.Spec.Adoptions = []v1alpha1.Adoption{{Database: r.db.Name}}
+		pc.Spec.Adoptions[0].From, pc.Spec.Adoptions[0].To = "earlier", "shop/returns"
+	})
+	change(t, r.cluster, r.db, func(db *v1alpha1.PGDatabase) {
+		db.OwnerReferences, db.Spec.ForProvider.LoginCheck = []metav1.OwnerReference{*metav1.NewControllerRef(composite, composite.GroupVersionKind())}, nil
+	})
+	r.expect(t, r.db, xpv2.ReasonAvailable)
+	r.revoked(t, ended)
+	stillOpen(t, kept)
+}

@@ -49,6 +49,9 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
 		return e.failStep(mg, v1alpha1.TypePreflightPassed, err)
 	}
+	if created(f.Server) { // An adopted or restored database can have logins of an earlier spec.
+		e.disableUnlisted(ctx)
+	}
 	if err := e.applyRole(ctx, mg, f, f.Reservation.Role); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}

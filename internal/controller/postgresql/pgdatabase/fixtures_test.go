@@ -277,7 +277,7 @@ func newExternal(t *testing.T, s *fakeServer, objects ...client.Object) *externa
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{UID: "config", Generation: 1}}
 	o := setup.Options{Secrets: secrets, Postgres: connect.NewPostgres(kube, secrets, nil), ControlPlane: "here", VerifyInterval: time.Hour}
 	offered := []v1alpha1.Template{{Name: "busy", Database: "busy"}, {Name: "idle", Database: "idle"}}
-	return &external{instance: s, usage: (&usage.Meter{}).Of, Client: &role.Client{
+	return &external{instance: s, usage: (&usage.Meter{}).Of, disableUnlisted: func(context.Context) {}, Client: &role.Client{
 		Connector: &role.Connector{Options: o, Kube: kube, Live: kube, Owners: owner.NewResolver(kube), Recorder: &recorder{}},
 		Config:    &connect.PostgresConfig{Object: pc, Server: v1alpha1.ServerSpec{Host: "db.example", Port: 5432, SSLMode: "verify-full", Templates: offered}},
 		Server:    s,

@@ -78,7 +78,11 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGDatabase) (manag
 		return nil, err
 	}
 	roles := &role.Client{Connector: c.Connector, Config: cfg, Server: instance, Names: role.NamesOf(mg)}
-	return &external{Client: roles, instance: instance, usage: c.meter.Of}, nil
+	logins := group.LoginChecker{Kube: c.Kube, Live: c.Live, ControlPlane: c.ControlPlane}
+	return &external{Client: roles, instance: instance, usage: c.meter.Of, disableUnlisted: func(ctx context.Context) {
+		// Best effort: the probe of the provider config repeats this, and reports the roles and errors.
+		_, _ = logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool { return db.UID == mg.UID })
+	}}, nil
 }
 
 // A server is the subset of *postgresql.Instance that this package uses.
@@ -111,6 +115,8 @@ type external struct {
 	instance server
 	// usage returns the last measurement of a database.
 	usage func(types.UID) (usage.Usage, bool)
+	// disableUnlisted revokes the additional logins of the database that its Tenant does not list.
+	disableUnlisted func(context.Context)
 	// facts are those of the last Observe.
 	facts *facts
 	// extensionError is the error of an update of extensions that the server does not support.
