@@ -10,6 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// This file manages additional logins: roles that can use a database, but do not own it. EnsureLogin
+// creates the role and grants its Access, CheckAccess compares that, and RevokePrivileges removes it.
+
 // An Access is what a login can do in its database.
 type Access string
 
@@ -92,26 +95,8 @@ func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpe
 	return i.changeAccess(ctx, r, spec, owner)
 }
 
-// EnsureSecondLogin reserves the second login of an additional login, and creates or updates it.
-func (i *Instance) EnsureSecondLogin(ctx context.Context, r Reservation, spec RoleSpec) error {
-	return i.transact(ctx, r, func(s *session, f *Facts) error { return s.reserveAndEnsureRole(ctx, f, r, spec) }, lockKey(KindRole, r.Role))
-}
-
-func (s *session) reserveAndEnsureRole(ctx context.Context, f *Facts, r Reservation, spec RoleSpec) (err error) {
-	if err := f.Check(KindRole, r); err != nil {
-		return err
-	}
-	if f.RoleRow, err = s.reserve(ctx, f.input(KindRole, r)); err != nil {
-		return err
-	}
-	if err := s.ensureRole(ctx, f, spec); err != nil || spec.ActsAs == "" {
-		return err
-	}
-	return s.actAs(ctx, r, spec.ActsAs)
-}
-
-// ForgetAccess records that a revoked login cannot regain the access Owner. It still counts as a
-// writer, because it can have granted privileges to itself.
+// ForgetAccess records that a revoked login has lost the access Owner. The registry gets ReadWrite, and
+// not less, because the login can have granted privileges to itself.
 func (i *Instance) ForgetAccess(ctx context.Context, r Reservation) error {
 	const sql = "UPDATE " + registryTable + " SET access = 'ReadWrite' WHERE kind = 'role' AND name = $1"
 	return i.write(ctx, r, func(s *session) error { return s.exec(ctx, OpRegister, r.Role, sql, r.Role) })
@@ -123,7 +108,7 @@ func (i *Instance) demote(ctx context.Context, r Reservation, spec LoginSpec, ow
 	if err != nil || !f.Exceeds(spec.Access) {
 		return err
 	}
-	// The membership ends first: what a member of the owner role has passed on survives a REVOKE.
+	// The membership ends first. Otherwise REVOKE would not remove what the login has granted to others.
 	err = i.alterRole(ctx, r, func(s *session, f *Facts) error { return s.leaveOwner(ctx, f, spec.Owner) })
 	if err != nil {
 		return err
@@ -144,7 +129,7 @@ func (s *session) leaveOwner(ctx context.Context, f *Facts, owner string) error 
 	}
 	err = s.apply(ctx, role,
 		step{m.exists, OpChangeAccess, "REVOKE " + ident(owner) + " FROM " + ident(role)},
-		step{m.exists || m.acts, OpAlterRole, "ALTER ROLE " + ident(role) + " RESET ALL"})
+		step{m.exists || m.actsAsOwner, OpAlterRole, "ALTER ROLE " + ident(role) + " RESET ALL"})
 	if err != nil || !m.exists {
 		return err
 	}
@@ -166,16 +151,15 @@ func (i *Instance) RevokePrivileges(ctx context.Context, r Reservation, owner Cr
 	return i.changeAccess(ctx, r, LoginSpec{Owner: f.Database.Owner}, owner)
 }
 
-// membershipSQL reports whether a role is a member of the owner role with all options, whether it is
-// a member at all, and whether its sessions act as the owner.
+// membershipSQL selects the membership of role $1 in the owner role $2. $3 is setOption.
 const membershipSQL = `SELECT pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3), pg_has_role(r.oid, o.oid, 'MEMBER'),
 	coalesce('role=' || o.rolname = ANY (r.rolconfig), false)
 	FROM pg_roles r, pg_roles o WHERE r.rolname = $1 AND o.rolname = $2`
 
-type membership struct{ complete, exists, acts bool }
+type membership struct{ inheritsAndCanSet, exists, actsAsOwner bool }
 
 func (s *session) membership(ctx context.Context, role, owner string) (m membership, err error) {
-	err = s.scan(ctx, role, membershipSQL, []any{role, owner, s.setOption()}, &m.complete, &m.exists, &m.acts)
+	err = s.scan(ctx, role, membershipSQL, []any{role, owner, s.setOption()}, &m.inheritsAndCanSet, &m.exists, &m.actsAsOwner)
 	return m, err
 }
 
@@ -224,9 +208,9 @@ func (i *Instance) CheckAccess(ctx context.Context, r Reservation, spec LoginSpe
 			return err
 		}
 		changes, err := s.accessChanges(ctx, r.Role, spec)
-		owner := spec.Access == AccessOwner
-		check.Granted = len(changes) == 0 && m == membership{complete: owner, exists: owner, acts: owner}
-		if err != nil || owner || !check.Granted {
+		isOwner := spec.Access == AccessOwner
+		check.Granted = len(changes) == 0 && m == membership{inheritsAndCanSet: isOwner, exists: isOwner, actsAsOwner: isOwner}
+		if err != nil || isOwner || !check.Granted {
 			return err
 		}
 		if err := s.scan(ctx, r.Role, closedSchemaSQL, []any{r.Role, spec.Owner}, &check.ClosedSchema); err != nil {
@@ -237,7 +221,7 @@ func (i *Instance) CheckAccess(ctx context.Context, r Reservation, spec LoginSpe
 			return err
 		}
 		types, wanted := spec.Access.pairs()
-		check.Excess, err = collect(ctx, s, r.Role, excessSQL, []any{r.roles(), types, wanted}, pgx.RowTo[string])
+		check.Excess, err = collect(ctx, s, r.Role, excessSQL, []any{r.Roles(), types, wanted}, pgx.RowTo[string])
 		return err
 	})
 	if errors.Is(err, ErrInsufficientPrivilege) { // The login has no CONNECT.

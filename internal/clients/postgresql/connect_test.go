@@ -168,7 +168,7 @@ func TestErrors(t *testing.T) {
 		ctx := testContext(t)
 		cfg := pg.managers[admins]
 		i := open(t, cfg)
-		pg.super(t, "postgres", `CREATE ROLE weak LOGIN PASSWORD `+literal(func() string { v, _ := Verifier(testPassword); return v }()))
+		pg.super(t, "postgres", `CREATE ROLE weak LOGIN PASSWORD `+literal(func() string { v, _ := EncodePassword(testPassword, false); return v }()))
 		t.Cleanup(func() { pg.super(t, "postgres", `DROP ROLE weak`) })
 		weak := open(t, cfg, func(c *Config) { c.Username = "weak" })
 

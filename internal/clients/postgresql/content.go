@@ -13,6 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// This file reads (Inspect) and changes (EnsureContent) the schemas and extensions inside a database.
+// Its owner, the tenant, is not trusted: the management role must never run a function of the tenant.
+
 // A ContentSpec has the schemas and extensions that a database must contain.
 type ContentSpec struct {
 	Schemas    []string
@@ -251,9 +254,10 @@ func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password st
 		return err
 	})
 	atLimit := errors.Is(err, ErrLoginAtLimit) // The server checks the password before the limit.
-	if firstLogin.IsZero() && !atLimit {
+	if loggedIn := !firstLogin.IsZero(); !loggedIn && !atLimit {
 		return out, err
 	}
+	// The password is proven, so any other error belongs to the content.
 	if err != nil && len(spec.Extensions) > 0 {
 		out.Extensions = []ExtensionResult{{Err: err}}
 	}
@@ -278,7 +282,8 @@ func (s *session) ensureExtensions(ctx context.Context, specs []ExtensionSpec) (
 	}
 	out := make([]ExtensionResult, len(specs))
 	for n, x := range specs {
-		if out[n].Err = s.ensureExtension(ctx, x, installed[x.Name]); stopsExtensions(out[n].Err) {
+		out[n].Err = s.ensureExtension(ctx, x, installed[x.Name])
+		if stopsExtensions(out[n].Err) {
 			return nil, out[n].Err
 		}
 	}

@@ -56,7 +56,7 @@ func TestForeignSession(t *testing.T) {
 		i := open(t, pg.managers[admins])
 		c := reservation("foreign session")
 		must(t, "ensure", ensure(ctx, i, c, testPassword))
-		v, err := Verifier(testPassword)
+		v, err := EncodePassword(testPassword, false)
 		must(t, "verifier", err)
 		pg.super(t, "postgres", "CREATE ROLE monitor LOGIN PASSWORD "+literal(v), `GRANT CONNECT ON DATABASE "foreign session" TO monitor`)
 		conf := open(t, pg.managers[admins], func(c *Config) { c.ApplicationName = "monitor" })

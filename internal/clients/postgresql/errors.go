@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -51,7 +52,6 @@ var (
 	errNoRegistry = errors.New("the registry does not exist")
 )
 
-// sqlStates has the SQLSTATEs of each class.
 var sqlStates = map[error][]string{
 	ErrInUse:                 {pgerrcode.ObjectInUse, pgerrcode.LockNotAvailable},
 	ErrNotFound:              {pgerrcode.InvalidCatalogName, pgerrcode.InvalidSchemaName, pgerrcode.UndefinedObject},
@@ -129,12 +129,6 @@ func DataLostError(database string) error {
 		"or ask an administrator to allow an empty one with recreate in spec.adoptions of the provider config", database)
 }
 
-// IdentityChangedError returns the ErrIdentityChanged of a role or database.
-func IdentityChangedError(k Kind, name string) error {
-	return errorf(ErrIdentityChanged, "%s %q was replaced by another one: restore it, "+
-		"or ask an administrator to accept it in spec.adoptions of the provider config", k, name)
-}
-
 // InUseError returns the ErrInUse of a database that cannot be dropped or copied.
 func InUseError(database string, sessions int) error {
 	return errorf(ErrInUse, "database %q is in use by %d sessions", database, sessions)
@@ -153,6 +147,49 @@ func hasCode(err error, codes ...string) bool {
 	return ok && slices.Contains(codes, e.Code)
 }
 
+// wrap converts an error of the driver into one that is safe to show.
+func (i *Instance) wrap(op Op, subject string, err error) error {
+	if err == nil {
+		return nil
+	}
+	e := &Error{Op: op, Subject: subject, Address: i.cfg.address()}
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok {
+		e.Code, e.Message = pg.Code, firstLine(pg.Message)
+		switch {
+		case pg.Code == pgerrcode.InvalidAuthorizationSpecification:
+			e.Message += "; " + cmp.Or(loginHints[pg.Routine], "check pg_hba.conf and that the role has LOGIN")
+			if op == OpConnect && pg.Routine != "InitializeSessionUserId" {
+				e.Message += groupHint
+			}
+		case pg.Code == pgerrcode.InsufficientPrivilege:
+			e.Privilege = op.privilege(subject)
+		case pg.Code == pgerrcode.TooManyConnections && op == OpLogin && slices.Contains(limitRoutines, pg.Routine):
+			e.class = ErrLoginAtLimit
+		}
+		return e
+	}
+	e.Message, e.class = classify(err)
+	for _, c := range []error{context.Canceled, context.DeadlineExceeded} {
+		if errors.Is(err, c) {
+			e.cause = c
+		}
+	}
+	return e
+}
+
+// limitRoutines are the functions of the server that check the connection limits of a role and a
+// database. Both run after the authentication. The server translates its messages, so they cannot
+// be compared.
+var limitRoutines = []string{"InitializeSessionUserId", "CheckMyDatabase"}
+
+// loginHints has the next step after a rejected login, by the function of the server that rejected
+// it. The server uses one SQLSTATE for all reasons except the password.
+var loginHints = map[string]string{
+	"ClientAuthentication":    "allow this connection in pg_hba.conf with method scram-sha-256",
+	"auth_failed":             "pg_hba.conf selects another authentication method than scram-sha-256",
+	"InitializeSessionUserId": "the role must exist and have LOGIN",
+}
+
 // classify returns the message and class of an error without an SQLSTATE. It only includes texts of
 // the standard library about certificates, addresses and sockets.
 func classify(err error) (message string, class error) {
@@ -160,12 +197,7 @@ func classify(err error) (message string, class error) {
 		unknown  x509.UnknownAuthorityError
 		hostname x509.HostnameError
 		invalid  x509.CertificateInvalidError
-		verify   *tls.CertificateVerificationError
-		alert    tls.AlertError
-		record   tls.RecordHeaderError
-		dns      *net.DNSError
 		op       *net.OpError
-		long     *pgproto3.ExceededMaxBodyLenErr
 	)
 	text := err.Error()
 	switch {
@@ -175,19 +207,19 @@ func classify(err error) (message string, class error) {
 		return untrustedCertificate + firstLine(hostname.Error()), ErrUntrusted
 	case errors.As(err, &invalid):
 		return untrustedCertificate + firstLine(invalid.Error()), ErrUntrusted
-	case errors.As(err, &verify):
+	case errors.As(err, new(*tls.CertificateVerificationError)):
 		return untrustedCertificate + "it cannot be verified", ErrUntrusted
-	case errors.As(err, &alert), errors.As(err, &record):
+	case errors.As(err, new(tls.AlertError)), errors.As(err, new(tls.RecordHeaderError)):
 		return "TLS failed", ErrUntrusted
 	case strings.Contains(text, "refused TLS connection"):
 		return "the server does not offer TLS", ErrUntrusted
 	case strings.Contains(text, "authentication method requirement"), strings.Contains(text, "SCRAM"):
 		return "the server did not authenticate with SCRAM-SHA-256" + groupHint, ErrUntrusted
-	case errors.As(err, &long), errors.Is(err, errTooMuchData):
+	case errors.As(err, new(*pgproto3.ExceededMaxBodyLenErr)), errors.Is(err, errTooMuchData):
 		return errTooMuchData.Error(), ErrUnreachable
 	case errors.Is(err, context.Canceled):
 		return "the request was cancelled", ErrUnreachable
-	case errors.As(err, &dns):
+	case errors.As(err, new(*net.DNSError)):
 		return "the host name cannot be resolved", ErrUnreachable
 	case errors.Is(err, context.DeadlineExceeded), pgconn.Timeout(err):
 		return "the server did not answer in time", ErrUnreachable

@@ -3,7 +3,6 @@ package postgresql
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +12,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 )
+
+// This file reads the Facts of a database and its roles from the system catalogs and the registry, the
+// table in which the provider records their owners. Its last functions compare them with a spec.
 
 // MaxNameBytes is the maximum length of a name in bytes. PostgreSQL truncates longer names without
 // an error.
@@ -26,8 +28,8 @@ type Names struct {
 	Second string
 }
 
-// roles returns the owner role, and the second login if there is one.
-func (n Names) roles() []string {
+// Roles returns the owner role, and the second login if there is one.
+func (n Names) Roles() []string {
 	if n.Second == "" {
 		return []string{n.Role}
 	}
@@ -36,7 +38,7 @@ func (n Names) roles() []string {
 
 func (n Names) validate() error {
 	err := validateName(KindDatabase, n.Database)
-	for _, role := range n.roles() {
+	for _, role := range n.Roles() {
 		err = cmp.Or(err, validateName(KindRole, role))
 	}
 	if err == nil && n.Second == n.Role {
@@ -143,7 +145,7 @@ type Facts struct {
 	Second *Facts
 
 	names                         Names
-	protectedRole, systemDatabase bool // See ownershipInput.
+	protectedRole, systemDatabase bool // No owner can adopt these.
 }
 
 // Observe reads the facts with two statements and does not write.
@@ -181,35 +183,34 @@ const settingsSQL = `SELECT s.setrole, s.setdatabase, split_part(c, '=', 1) AS n
 		AND (coalesce((SELECT p.context = 'user' FROM pg_settings p WHERE p.name = split_part(c, '=', 1)), false)
 			OR has_parameter_privilege(split_part(c, '=', 1), 'SET'))`
 
-// factsSQL has a row for each role: the owner role o, and the second login. It limits the expiry of
-// passwords to dates that a status can have.
-const factsSQL = `SELECT now(), wanted.role,
-	coalesce(r.oid, 0), coalesce(r.rolcanlogin, false), coalesce(r.rolinherit, false), coalesce(r.rolconnlimit, 0),
-	CASE WHEN r.rolvaliduntil < '9999-01-01' THEN greatest(r.rolvaliduntil, 'epoch') END,
-	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
-		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
-		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL),
+// factsSQL has a row for each role r of $1: the owner role o, and the second login. The database d is $2,
+// and $3 is setOption. It limits the expiry of passwords to dates that a status can have.
+const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS is_manager,
+	coalesce(pg_has_role(r.oid, 'USAGE')
+		AND pg_has_role(r.oid, CASE $3::text WHEN 'SET' THEN 'SET' ELSE 'MEMBER WITH ADMIN OPTION' END), false) AS manager_is_member,
+	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
+		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false) AS few_connections,
 	coalesce(d.oid, 0), coalesce(pg_get_userbyid(d.datdba), ''), coalesce(d.datdba, 0), coalesce(pg_encoding_to_char(d.encoding), ''),
 	coalesce(d.datcollate, ''), coalesce(d.datconnlimit, 0), coalesce(d.datallowconn, false), coalesce(d.datistemplate, false),
 	ARRAY(SELECT a.privilege_type FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a
-		WHERE a.grantee = 0 AND a.privilege_type IN ('CONNECT', 'TEMPORARY') ORDER BY 1),
-	coalesce(pg_has_role(r.oid, 'USAGE') AND pg_has_role(r.oid, CASE $3::text WHEN 'SET' THEN 'SET' ELSE 'MEMBER WITH ADMIN OPTION' END), false),
-	current_user = wanted.role::name,
-	-- SessionsActAsOwner: r is o, or a member whose sessions switch to o and have the same settings.
+		WHERE a.grantee = 0 AND a.privilege_type IN ('CONNECT', 'TEMPORARY') ORDER BY 1) AS public_privileges,
+	coalesce(r.oid, 0), coalesce(r.rolcanlogin, false), coalesce(r.rolinherit, false), coalesce(r.rolconnlimit, 0),
+	CASE WHEN r.rolvaliduntil < '9999-01-01' THEN greatest(r.rolvaliduntil, 'epoch') END AS valid_until,
+	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
+		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
+		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL) AS privileges,
+	-- r is o, or a member whose sessions switch to o and have the same settings.
 	-- If o is a login with the access Owner, they switch to the owner of the database.
 	coalesce(r.oid = o.oid OR pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3)
 		AND ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
 			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%') =
 				ARRAY['role=' || CASE WHEN pg_has_role(o.oid, d.datdba, 'MEMBER') THEN pg_get_userbyid(d.datdba) ELSE o.rolname END]
 		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid)
-			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2), false),
-	-- FewConnections, MemberOfOwner, SessionsRemain, HasMembers and CanConnect.
-	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
-		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false),
-	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false),
-	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END,
-	EXISTS (SELECT FROM pg_auth_members m JOIN pg_roles x ON x.oid = m.member WHERE m.roleid = r.oid AND NOT x.rolcreaterole),
-	coalesce(has_database_privilege(r.oid, d.oid, 'CONNECT'), false)
+			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2), false) AS sessions_act_as_owner,
+	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false) AS member_of_owner,
+	EXISTS (SELECT FROM pg_auth_members m JOIN pg_roles x ON x.oid = m.member WHERE m.roleid = r.oid AND NOT x.rolcreaterole) AS has_members,
+	coalesce(has_database_privilege(r.oid, d.oid, 'CONNECT'), false) AS can_connect,
+	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END AS sessions_remain
 	FROM unnest($1::text[]) WITH ORDINALITY wanted (role, n) LEFT JOIN pg_roles r ON r.rolname = wanted.role::name
 	LEFT JOIN pg_roles o ON o.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2
 	CROSS JOIN LATERAL (SELECT count(*) FILTER (WHERE usesysid = r.oid) AS role, count(*) FILTER (WHERE datid = d.oid AND usesysid IS NOT NULL) AS database
@@ -235,18 +236,24 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 		return nil, err
 	}
 	system := slices.Contains([]string{"postgres", "template0", "template1", s.i.cfg.Database, s.i.cfg.RegistryDatabase}, n.Database)
-	all, err := collect(ctx, s, n.Database, factsSQL, []any{n.roles(), n.Database, s.setOption()}, func(row pgx.CollectableRow) (*Facts, error) {
+	all, err := collect(ctx, s, n.Database, factsSQL, []any{n.Roles(), n.Database, s.setOption()}, func(row pgx.CollectableRow) (*Facts, error) {
 		f := &Facts{Server: s.server(), names: Names{Database: n.Database}, systemDatabase: system}
 		r, d, isManager := RoleFacts{}, DatabaseFacts{}, false
-		err := row.Scan(&f.Time, &f.names.Role, &r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
-			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections,
-			&d.Template, &d.PublicPrivileges, &f.ManagerIsMember, &isManager, &r.SessionsActAsOwner, &f.FewConnections, &r.MemberOfOwner, &r.SessionsRemain,
-			&r.HasMembers, &r.CanConnect)
+		err := row.Scan(&f.Time, &f.names.Role, &isManager, &f.ManagerIsMember, &f.FewConnections,
+			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections, &d.Template, &d.PublicPrivileges,
+			&r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
+			&r.SessionsActAsOwner, &r.MemberOfOwner, &r.HasMembers, &r.CanConnect, &r.SessionsRemain)
 		ownsDatabase := d.OID != 0 && d.OwnerOID == r.OID
 		actsAsOwner := f.names.Role == n.Second && r.SessionsActAsOwner
 		unrelated := !ownsDatabase && !actsAsOwner
 		f.protectedRole = isManager || len(r.Privileges) > 0 || unrelated
-		f.RoleRow, f.DatabaseRow = rows[KindRole][f.names.Role], rows[KindDatabase][n.Database]
+		for _, registered := range rows {
+			if registered.Kind == KindDatabase {
+				f.DatabaseRow = registered
+			} else if registered.Name == f.names.Role {
+				f.RoleRow = registered
+			}
+		}
 		if r.OID != 0 {
 			f.Role = &r
 		}
@@ -255,7 +262,7 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 		}
 		return f, err
 	})
-	if err != nil || len(all) != len(n.roles()) {
+	if err != nil || len(all) != len(n.Roles()) {
 		return nil, cmp.Or(err, errorf(ErrUntrusted, "cannot read facts of %q: the answer of the server is invalid", n.Database))
 	}
 	f := all[0]
@@ -266,44 +273,20 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 	return f, nil
 }
 
-// registryRows reads the rows of the names, by kind and name.
-func (s *session) registryRows(ctx context.Context, n Names, lock bool) (map[Kind]map[string]*RegistryRow, error) {
+func (s *session) registryRows(ctx context.Context, n Names, lock bool) ([]*RegistryRow, error) {
 	if s.database != s.i.cfg.RegistryDatabase {
 		return nil, errNoRegistry
 	}
-	sql, rows := registrySQL, map[Kind]map[string]*RegistryRow{KindRole: {}, KindDatabase: {}}
+	sql := registrySQL
 	if lock {
 		sql += " FOR UPDATE"
 	}
-	_, err := collect(ctx, s, n.Database, sql, []any{n.roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
+	return collect(ctx, s, n.Database, sql, []any{n.Roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
 		r := &RegistryRow{}
-		err := row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
+		return r, row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
 			&r.Owner.Name, &r.Owner.Holder, &r.Access, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.SupersededTime,
 			&r.LeakedAt, &r.Imported, &r.CreatedAt, &r.Abandoned)
-		if byName := rows[r.Kind]; byName != nil {
-			byName[r.Name] = r
-		}
-		return r, err
 	})
-	return rows, err
-}
-
-// setOption is the privilege of pg_has_role that allows SET ROLE. Since PostgreSQL 16 a member can
-// have a grant without it.
-func (s *session) setOption() string {
-	if s.version >= 160000 {
-		return "SET"
-	}
-	return "MEMBER"
-}
-
-func (s *session) server() ServerFacts {
-	c, f := s.conn.PgConn(), ServerFacts{Version: s.version, Identity: s.identity}
-	f.ReadOnly = c.ParameterStatus("in_hot_standby") == "on" || c.ParameterStatus("default_transaction_read_only") == "on"
-	if t, ok := c.Conn().(*tls.Conn); ok {
-		f.TLSVersion = tls.VersionName(t.ConnectionState().Version)
-	}
-	return f
 }
 
 // Retained reports whether the previous owner of the database or of a role retained it.
@@ -326,7 +309,6 @@ func (f *Facts) HasOldPassword() bool {
 	return f.Imported() && f.Role.HasAccess() && f.Role.OID == f.Database.OwnerOID && neverProven
 }
 
-// rows returns the registry rows that exist.
 func (f *Facts) rows() []*RegistryRow {
 	all := []*RegistryRow{f.RoleRow, f.DatabaseRow}
 	if f.Second != nil {
@@ -335,12 +317,8 @@ func (f *Facts) rows() []*RegistryRow {
 	return slices.DeleteFunc(all, func(r *RegistryRow) bool { return r == nil })
 }
 
-// DatabaseDrift returns the sorted names of the properties that differ from the spec. It returns
-// nil if the database does not exist.
+// DatabaseDrift names the properties that differ from the spec. The database must exist.
 func (f *Facts) DatabaseDrift(d DatabaseSpec) []string {
-	if f.Database == nil {
-		return nil
-	}
 	names := []string{}
 	add := func(drift bool, name string) {
 		if drift {
@@ -368,8 +346,8 @@ func (f *Facts) RoleDrift(spec RoleSpec) []string {
 	return names
 }
 
-// changes returns the attributes that differ from the spec, and their clauses for ALTER ROLE. Others
-// must not be in the statement, because some of them need a superuser even without a change.
+// changes returns the attributes that differ from the spec, and their clauses for ALTER ROLE. Unchanged
+// attributes must not be in the statement, because only a superuser may name some of them.
 func (f *RoleFacts) changes(spec RoleSpec) (names, clauses []string) {
 	add := func(differs bool, name, clause string) {
 		if differs {

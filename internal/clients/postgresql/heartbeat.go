@@ -2,7 +2,6 @@ package postgresql
 
 import (
 	"context"
-	"fmt"
 	"time"
 )
 
@@ -25,32 +24,20 @@ const (
 // backup and finds a newer one in the registry, even if the original is down.
 type Heartbeat struct{ Last, Next time.Time }
 
-// A RestoredCopyError means that another cluster with the same identity uses the server, so that
-// one of the two is a restored copy.
-type RestoredCopyError struct {
-	// Last is the time when the other cluster was last active.
-	Last time.Time
-	// Active is true if that was less than 5 minutes ago.
-	Active bool
-}
-
-func (e *RestoredCopyError) Error() string {
-	const s = "another cluster with the same identity uses this server, so one of the two is a restored copy. This cluster does not change the server"
-	if e.Active {
-		return s + " while the other one is active"
-	}
-	// The API server stores whole seconds.
-	last := e.Last.UTC().Truncate(time.Second).Add(time.Second).Format(time.RFC3339)
-	return fmt.Sprintf("%s. If the other one does not exist any more, add `- from: Original/%s` under spec.adoptions of the provider config", s, last)
-}
-
-// Unwrap returns ErrRestoredCopy.
-func (e *RestoredCopyError) Unwrap() error { return ErrRestoredCopy }
-
 // A heartbeatRow is the heartbeat of a provider config in the registry.
 type heartbeatRow struct {
 	beat, writtenAt time.Time
 	active          bool // It was written in the last 5 minutes.
+}
+
+// restoredCopyError returns the ErrRestoredCopy for the heartbeat of another cluster.
+func restoredCopyError(other heartbeatRow) error {
+	const s = "another cluster with the same identity uses this server, so one of the two is a restored copy. This cluster does not change the server"
+	if other.active {
+		return errorf(ErrRestoredCopy, "%s while the other one is active", s)
+	}
+	last := other.writtenAt.UTC().Truncate(time.Second).Add(time.Second).Format(time.RFC3339) // The API server stores whole seconds.
+	return errorf(ErrRestoredCopy, "%s. If the other one does not exist any more, add `- from: Original/%s` under spec.adoptions of the provider config", s, last)
 }
 
 // A heartbeatMonitor is what this process knows about the heartbeat.
@@ -99,8 +86,8 @@ func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeat
 	}
 }
 
-// Beat takes the stored heartbeat, writes the next one, and returns the one to store now. It fails
-// like CheckCopy.
+// Beat takes the heartbeat of the provider config, writes its Next to the registry if that is in sync,
+// and returns the heartbeat that the provider config must store now. It fails like CheckCopy.
 func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error) {
 	m := &i.heartbeat
 	if err := i.acquireSemaphore(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
@@ -109,7 +96,7 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 	defer func() { <-m.lock }()
 	m.stored = stored
 	state, current, err := i.readHeartbeat(ctx)
-	if err != nil || current.Next.IsZero() {
+	if err != nil || current.Next.IsZero() { // Next is zero while there is no registry.
 		return stored, err
 	}
 	m.repeats++
@@ -119,8 +106,8 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 	if state == storeBehind {
 		return current, nil
 	}
-	// A copy starts with the heartbeat of the original. While it waits here, the original writes
-	// its next one. So the copy is refused, and not the original.
+	// A new process waits before its first write. If it is a copy with a recent backup, the original
+	// writes its next heartbeat meanwhile. So the copy is refused, and not the original.
 	if m.repeats < silentBeats {
 		return stored, nil
 	}
@@ -141,7 +128,7 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 	return Heartbeat{Last: stored.Next, Next: current.Next}, nil
 }
 
-// CheckCopy returns a RestoredCopyError if another cluster with the same identity uses the server.
+// CheckCopy returns an ErrRestoredCopy if another cluster with the same identity uses the server.
 // It reads the registry only if there was no heartbeat for some minutes.
 func (i *Instance) CheckCopy(ctx context.Context) error {
 	m := &i.heartbeat
@@ -179,7 +166,7 @@ func (i *Instance) readHeartbeat(ctx context.Context) (heartbeatState, Heartbeat
 	state := m.state(row, i.cfg.TakeOver)
 	m.refusal, m.expiry = nil, time.Now().Add(successTTL)
 	if state == restoredCopy {
-		m.refusal, m.expiry = &RestoredCopyError{Active: row.active, Last: row.writtenAt}, time.Now().Add(refusalTTL)
+		m.refusal, m.expiry = restoredCopyError(row), time.Now().Add(refusalTTL)
 	}
 	return state, Heartbeat{Last: row.beat, Next: next}, m.refusal
 }

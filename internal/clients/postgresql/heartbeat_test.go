@@ -2,6 +2,7 @@ package postgresql
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -59,11 +60,14 @@ func refused(t *testing.T, h *stored, i *Instance, active bool) time.Time {
 	if f.Database == nil || f.Role == nil {
 		t.Error("a restored copy dropped a database or a role")
 	}
-	e := (*RestoredCopyError)(nil)
-	if !errors.As(beat, &e) || e.Active != active {
+	if beat == nil || strings.Contains(beat.Error(), "the other one is active") != active {
 		t.Fatalf("want a restored copy while the other cluster is active (%t), got %v", active, beat)
 	}
-	return e.Last
+	var lastActive time.Time
+	must(t, "read the heartbeat", i.inRegistry(ctx, func(s *session) error {
+		return s.scan(ctx, "heartbeat", "SELECT updated_at FROM "+heartbeatTable+" WHERE config = $1", []any{i.cfg.UID}, &lastActive)
+	}))
+	return lastActive
 }
 
 // TestRestoredCopy verifies that a restored copy of a cluster changes nothing, whether or not the
@@ -251,7 +255,7 @@ func TestHeartbeatOfAnotherLogin(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		cfg := pg.managers[admins]
 		cfg.RegistryDatabase = "registry of two"
-		v, err := Verifier(testPassword)
+		v, err := EncodePassword(testPassword, false)
 		must(t, "verifier", err)
 		pg.super(t, "postgres", "CREATE ROLE second_admin LOGIN CREATEDB CREATEROLE IN ROLE terdut_admin PASSWORD "+literal(v))
 		one, two := &stored{uid: "first login"}, &stored{uid: "second login"}

@@ -18,8 +18,7 @@ import (
 )
 
 const (
-	// idleTimeout is how long a connection can stay unused. It is checked when a session is
-	// released.
+	// idleTimeout is how long a connection can stay unused.
 	idleTimeout = 5 * time.Minute
 	// closeTimeout is the time to wait until a connection is closed.
 	closeTimeout = 5 * time.Second
@@ -44,15 +43,9 @@ const (
 	purposes                   // The number of purposes.
 )
 
-// Stats has the connections and statements of an Instance since it was created.
-type Stats struct {
-	ManagementConnections, TenantConnections, LoginConnections, Statements uint64
-	// Open is the current number of connections, including idle ones.
-	Open int
-}
-
 // An Instance is a server with the credentials of the management role, and a pool of connections.
-// It is safe for concurrent use.
+// It is safe for concurrent use. Each operation calls run, which acquires a session from the pool,
+// retries after races, and releases the session.
 type Instance struct {
 	cfg Config
 	tls *tls.Config
@@ -69,7 +62,7 @@ type Instance struct {
 	registryExists atomic.Bool
 
 	heartbeat   heartbeatMonitor
-	connections [purposes]atomic.Uint64
+	connections [purposes]atomic.Uint64 // Counters for tests.
 	statements  atomic.Uint64
 }
 
@@ -99,16 +92,6 @@ func (i *Instance) Close() {
 	i.closed = true
 	i.mu.Unlock()
 	i.closeIdle()
-}
-
-// Stats returns the connections and statements so far.
-func (i *Instance) Stats() Stats {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	return Stats{
-		ManagementConnections: i.connections[management].Load(), TenantConnections: i.connections[tenant].Load(),
-		LoginConnections: i.connections[login].Load() + i.connections[application].Load(), Statements: i.statements.Load(), Open: i.open,
-	}
 }
 
 // inRegistry runs f as the management role in the registry database.
@@ -142,7 +125,6 @@ func queryRegistry[T any](ctx context.Context, i *Instance, to pgx.RowToFunc[T],
 	return out, err
 }
 
-// asManager runs f as the management role.
 func (i *Instance) asManager(ctx context.Context, p purpose, database string, f func(*session) error) error {
 	return i.run(ctx, p, Credential{i.cfg.Username, i.cfg.Password}, database, f)
 }
@@ -213,7 +195,6 @@ func (i *Instance) acquire(ctx context.Context, p purpose, user Credential, data
 	return s, err
 }
 
-// acquireSemaphore blocks until the semaphore is free or the context ends.
 func (i *Instance) acquireSemaphore(ctx context.Context, semaphore chan<- struct{}, database string) error {
 	select {
 	case semaphore <- struct{}{}:
@@ -253,7 +234,7 @@ func (i *Instance) popIdle(age time.Duration) (s *session) {
 // release closes a session. A healthy management session returns to the pool instead, and one that
 // has timed out is closed. This needs no timer, because the heartbeat uses the pool each minute.
 func (i *Instance) release(s *session) {
-	// A session stays read-only after a setting of its role was reset, or the address has a new primary.
+	// A read-only session is not reused: it would stay read-only after a failover, or a reset of that setting.
 	healthy := !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed() && !s.server().ReadOnly
 	toClose := s
 	i.mu.Lock()

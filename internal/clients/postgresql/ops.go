@@ -42,7 +42,6 @@ const (
 	OpMoveExtension     Op = "move extension"
 )
 
-// privilege returns the privilege that the operation needs.
 func (o Op) privilege(subject string) string {
 	switch o {
 	case OpCreateRegistry, OpCreateDatabase:

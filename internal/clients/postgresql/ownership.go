@@ -182,8 +182,8 @@ type ownershipInput struct {
 	OID uint32
 	// ServerIdentity is empty if it cannot be read.
 	ServerIdentity string
-	// Proven is true if the provider created an object whose OID is not registered yet. The package
-	// documentation explains the proof.
+	// Proven is true if the provider created a database whose OID is not registered yet. The proof is
+	// that the registered role owns it.
 	Proven bool
 	// Protected objects cannot be adopted without a row: system databases, roles with special
 	// privileges, and roles that do not own the adopted database.
@@ -214,11 +214,15 @@ func (f *Facts) input(k Kind, r Reservation) ownershipInput {
 
 // Preflight returns the first error of Check for the database and its roles.
 func (f *Facts) Preflight(r Reservation) error {
-	err := cmp.Or(f.Check(KindDatabase, r), f.Check(KindRole, r))
-	if err == nil && f.Second != nil {
-		return f.Second.Check(KindRole, r)
+	return cmp.Or(f.Check(KindDatabase, r), f.CheckRoles(r))
+}
+
+// CheckRoles returns the first error of Check for the role and its second login.
+func (f *Facts) CheckRoles(r Reservation) error {
+	if err := f.Check(KindRole, r); err != nil || f.Second == nil {
+		return err
 	}
-	return err
+	return f.Second.Check(KindRole, r)
 }
 
 // Check returns nil if the owner of the reservation can create, change or adopt the role or database.
@@ -253,15 +257,15 @@ func (f *Facts) WouldCreate(k Kind, r Reservation) bool {
 		!slices.ContainsFunc(r.AdoptionRules.Adoptions, func(a Adoption) bool { return a.Database == r.Database && a.To == r.Owner.Key() })
 }
 
+// decide compares the object with its row. The first case that matches applies.
 func (in ownershipInput) decide() Decision {
 	d := Decision{Presence: in.presence()}
 	if in.Row != nil {
 		d.RegisteredOwner = in.Row.Owner
 	}
 	d.Adopt, d.Recreate = in.adoptionAllowed(d.Presence)
-	if d.Protected = in.Protected && (in.unregistered() || d.Presence == Replaced); d.Protected {
-		d.Adopt = false
-	}
+	d.Protected = in.Protected && (in.unregistered() || d.Presence == Replaced)
+	d.Adopt = d.Adopt && !d.Protected
 
 	switch {
 	case in.System && !in.ours():
@@ -344,14 +348,15 @@ func (in ownershipInput) onOtherServer() bool {
 	return in.Row.ServerIdentity != "" && in.ServerIdentity != "" && in.Row.ServerIdentity != in.ServerIdentity
 }
 
-// replacedError returns the error for a Replaced object. A changed server has its own class, because
-// its roles probably still work: a revocation must wait for the administrator, and not skip them.
-// A restore can keep the system identifier, so the same applies to a role that can still connect.
+// replacedError returns the error for a Replaced object. Revocations skip a role with an
+// ErrIdentityChanged. But after an upgrade or a restore, the old passwords still work, so they must wait
+// for the administrator. That is an ErrServerChanged: another server, or a role that can still connect.
 func (in ownershipInput) replacedError() error {
 	if in.onOtherServer() || in.CanConnect {
 		return fmt.Errorf("%w since %s %q was recorded: ask an administrator to accept it with kubectl terdut adopt --server", ErrServerChanged, in.Kind, in.Name)
 	}
-	return IdentityChangedError(in.Kind, in.Name)
+	return errorf(ErrIdentityChanged, "%s %q was replaced by another one: restore it, "+
+		"or ask an administrator to accept it in spec.adoptions of the provider config", in.Kind, in.Name)
 }
 
 // fromOtherControlPlane reports whether the row belongs to the same namespace and name in a

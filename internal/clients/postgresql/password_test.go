@@ -89,7 +89,7 @@ func TestMissingExtension(t *testing.T) {
 func TestSpecialCharacters(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
 		ctx := testContext(t)
-		v, err := Verifier(testPassword)
+		v, err := EncodePassword(testPassword, false)
 		must(t, "verifier", err)
 		pg.super(t, "postgres", strings.ReplaceAll(pg.part(1), "terdut_admin", ident(testPassword+" admin")),
 			"ALTER ROLE "+ident(testPassword+" admin")+" PASSWORD "+literal(v))

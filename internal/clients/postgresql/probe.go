@@ -37,7 +37,6 @@ func (i *Instance) Probe(ctx context.Context) (*ProbeResult, error) {
 // A Warning is a restriction or risk of a server that only an administrator can fix.
 type Warning struct{ Message, Fix string }
 
-// registeredRolesSQL selects the roles of the provider.
 const registeredRolesSQL = `(SELECT r.* FROM pg_roles r JOIN ` + registryTable + ` o ON o.kind = 'role' AND o.name = r.rolname)`
 
 // Each of these queries selects Warnings.

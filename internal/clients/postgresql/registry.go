@@ -231,7 +231,6 @@ func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err 
 	return err
 }
 
-// reserve writes and returns the row of one role or database.
 func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow, error) {
 	row := RegistryRow{Kind: in.Kind, Name: in.Name, State: StateReserved}
 	if in.Row != nil {

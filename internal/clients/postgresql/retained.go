@@ -9,6 +9,7 @@ import (
 
 // This file marks and lists retained databases and roles, which stay on the server after their
 // Kubernetes object is deleted. A holder is the UID of the PGDatabase or PGLogin in a registry row.
+// Logins, at the end, lists additional logins, so that the provider can find those that were left behind.
 
 // Retain marks the database and its roles as retained.
 func (i *Instance) Retain(ctx context.Context, r Reservation) error {

@@ -12,6 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// This file ends the access of roles, also if their users resist with locks and new sessions. Revoke does
+// that at once, and Expire at a deadline. RevokePredecessor and DropRole build on Revoke.
+
 const (
 	// revokeTimeout limits each step of a revocation. The next reconcile tries again.
 	revokeTimeout = 8 * time.Second
@@ -161,9 +164,9 @@ func (s *session) endSessions(ctx context.Context, f *Facts, query string) error
 	return s.exec(ctx, OpEndSessions, f.names.Role, "SELECT pg_terminate_backend(pid) FROM ("+query+") s", f.Role.OID)
 }
 
-// predecessorsSQL selects the roles that the registered owner of a database has for it, and retained
-// logins without a composite from the same namespace. The registry does not have the database of such a
-// login, so it is left out if it can belong to another one, unless it is a member of this owner role.
+// predecessorsSQL selects the roles with access to database $1 that belong to its registered owner, or
+// are retained PGLogins of its namespace without a composite. The registry does not name the database of
+// a login. So such a PGLogin counts if it is a member of the owner role, or has no other database.
 const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` db JOIN pg_database d ON d.datname = db.name
 	JOIN ` + registryTable + ` o ON o.kind = 'role' AND o.control_plane = db.control_plane AND o.owner_namespace = db.owner_namespace
 	JOIN pg_roles r ON r.rolname = o.name AND r.oid = o.oid
@@ -176,8 +179,8 @@ const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` d
 				AND (pg_has_role(r.oid, xd.datdba, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(xd.datacl) WHERE pg_has_role(r.oid, grantee, 'MEMBER')))))
 	ORDER BY o.name`
 
-// RevokePredecessor revokes the additional logins of a database that is about to be adopted under
-// another name, and returns them. If it goes to another namespace, that includes the owner's roles.
+// RevokePredecessor revokes and returns the logins of the previous owner, before an owner with another
+// name adopts the database. The owner role and its second login keep their access within a namespace.
 func (i *Instance) RevokePredecessor(ctx context.Context, r Reservation, f *Facts) (revoked []string, err error) {
 	if err := f.Preflight(r); err != nil || f.DatabaseRow == nil || f.DatabaseRow.Owner.Key() == r.Owner.Key() {
 		return nil, err
@@ -185,13 +188,14 @@ func (i *Instance) RevokePredecessor(ctx context.Context, r Reservation, f *Fact
 	roles, err := queryRegistry(ctx, i, pgx.RowToStructByPos[struct{ Name, OwnerUID string }], predecessorsSQL, r.Database)
 	for _, role := range roles {
 		previous := Reservation{Names: Names{Database: r.Database, Role: role.Name}, Owner: f.DatabaseRow.Owner}
-		if previous.Owner.Namespace == r.Owner.Namespace && slices.Contains(r.roles(), role.Name) {
+		if previous.Owner.Namespace == r.Owner.Namespace && slices.Contains(r.Roles(), role.Name) {
 			continue
 		}
 		previous.Owner.UID = role.OwnerUID
 		// A role that was replaced is not the provider's to change.
 		if failure := i.Revoke(ctx, previous); !errors.Is(failure, ErrIdentityChanged) {
-			revoked, err = append(revoked, role.Name), errors.Join(err, failure)
+			revoked = append(revoked, role.Name)
+			err = errors.Join(err, failure)
 		}
 	}
 	return revoked, err
@@ -230,7 +234,7 @@ func (i *Instance) DropRole(ctx context.Context, r Reservation) (kept *KeptRole,
 		return nil, err
 	}
 	err = i.transact(ctx, r, func(s *session, f *Facts) error {
-		kept = nil
+		kept = nil // The transaction can run again.
 		err := s.dropOwned(ctx, f, KindRole, r, func() error {
 			databases, err := collect(ctx, s, r.Role, dependentsSQL, []any{f.Role.OID}, pgx.RowTo[string])
 			if err != nil {

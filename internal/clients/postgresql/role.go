@@ -23,11 +23,10 @@ type RoleSpec struct {
 	ValidUntil time.Time
 	// KeepLogin leaves LOGIN and an earlier expiry date of an existing role as they are.
 	KeepLogin bool
-	// ActsAs is the first role if the role is its second login.
+	// ActsAs is set for a second login, the role that alternates with another in rotations. It names that role.
 	ActsAs string
 }
 
-// validUntil returns the clause that makes a password expire.
 func validUntil(t time.Time) string { return "VALID UNTIL " + literal(t.UTC().Format(time.RFC3339)) }
 
 // A Credential is a user name with its password.
@@ -40,14 +39,33 @@ func (i *Instance) EnsureRole(ctx context.Context, r Reservation, spec RoleSpec)
 		if err := f.checkOwned(r, KindRole); err != nil {
 			return err
 		}
-		if err := s.ensureRole(ctx, f, spec); err != nil || spec.ActsAs == "" {
-			return err
-		}
-		return s.actAs(ctx, r, spec.ActsAs)
+		return s.ensureRole(ctx, f, r, spec)
 	})
 }
 
-func (s *session) ensureRole(ctx context.Context, f *Facts, spec RoleSpec) (err error) {
+// EnsureSecondLogin reserves the second login of any role, and creates or updates it.
+func (i *Instance) EnsureSecondLogin(ctx context.Context, r Reservation, spec RoleSpec) error {
+	return i.transact(ctx, r, func(s *session, f *Facts) error { return s.reserveAndEnsureRole(ctx, f, r, spec) }, lockKey(KindRole, r.Role))
+}
+
+func (s *session) reserveAndEnsureRole(ctx context.Context, f *Facts, r Reservation, spec RoleSpec) (err error) {
+	if err := f.Check(KindRole, r); err != nil {
+		return err
+	}
+	if f.RoleRow, err = s.reserve(ctx, f.input(KindRole, r)); err != nil {
+		return err
+	}
+	return s.ensureRole(ctx, f, r, spec)
+}
+
+func (s *session) ensureRole(ctx context.Context, f *Facts, r Reservation, spec RoleSpec) error {
+	if err := s.createOrAlterRole(ctx, f, spec); err != nil || spec.ActsAs == "" {
+		return err
+	}
+	return s.actAs(ctx, r, spec.ActsAs)
+}
+
+func (s *session) createOrAlterRole(ctx context.Context, f *Facts, spec RoleSpec) (err error) {
 	name, verifier := f.names.Role, ""
 	if f.Role == nil || spec.Password != "" {
 		if verifier, err = EncodePassword(spec.Password, s.i.cfg.PlaintextPasswords); err != nil {
@@ -61,7 +79,7 @@ func (s *session) ensureRole(ctx context.Context, f *Facts, spec RoleSpec) (err 
 	}
 	if f.Role != nil {
 		_, attributes := f.Role.changes(spec)
-		if len(attributes) > 0 || verifier != "" {
+		if len(attributes) > 0 || verifier != "" { // A role can block ALTER ROLE with an open transaction.
 			if err := s.endSessions(ctx, f, lockingSessionsSQL); err != nil {
 				return err
 			}
@@ -99,7 +117,8 @@ func (s *session) joinRole(ctx context.Context, f *Facts) error {
 	if err := s.grantMembership(ctx, f.names.Role, member); err != nil {
 		return err
 	}
-	if err := s.scan(ctx, f.names.Role, "SELECT pg_has_role($1::name, 'USAGE')", []any{f.names.Role}, &f.ManagerIsMember); err != nil || f.ManagerIsMember {
+	err := s.scan(ctx, f.names.Role, "SELECT pg_has_role($1::name, 'USAGE')", []any{f.names.Role}, &f.ManagerIsMember)
+	if err != nil || f.ManagerIsMember {
 		return err
 	}
 	return &Error{Op: OpGrantMembership, Subject: f.names.Role, Address: s.i.cfg.address(), Code: pgerrcode.InsufficientPrivilege,

@@ -33,19 +33,14 @@ func validatePassword(password string) error {
 	return nil
 }
 
-// EncodePassword returns the value for the PASSWORD clause of a role.
+// EncodePassword returns the value for the PASSWORD clause of a role: the password itself, or its
+// SCRAM-SHA-256 verifier. RFC 5802 and RFC 7677 describe that, and the documentation of pg_authid its format.
 func EncodePassword(password string, plaintext bool) (string, error) {
-	if plaintext {
-		return password, validatePassword(password)
-	}
-	return Verifier(password)
-}
-
-// Verifier returns the SCRAM-SHA-256 verifier that PostgreSQL stores for a password. RFC 5802 and
-// RFC 7677 describe the computation, and the documentation of pg_authid the format.
-func Verifier(password string) (string, error) {
 	if err := validatePassword(password); err != nil {
 		return "", err
+	}
+	if plaintext {
+		return password, nil
 	}
 	salt := make([]byte, scramSaltBytes)
 	rand.Read(salt) //nolint:errcheck // Never fails, see crypto/rand.

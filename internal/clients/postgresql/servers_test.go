@@ -108,7 +108,7 @@ func startServer(dir string, major int, mods ...func(*postgres.Options)) (*testS
 	if err != nil {
 		return nil, errors.New("cannot connect as superuser")
 	}
-	v, err := Verifier(testPassword)
+	v, err := EncodePassword(testPassword, false)
 	if err != nil {
 		return nil, err
 	}

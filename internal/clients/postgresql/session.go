@@ -1,22 +1,19 @@
 package postgresql
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
+	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/jackc/pgerrcode"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
@@ -46,7 +43,8 @@ func (c *limitedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// A session is a connection. It runs all statements of this package.
+// A session is a connection. All statements of this package run through exec, call, scan or collect.
+// Their argument subject is the name of the role or database for error messages.
 type session struct {
 	i        *Instance
 	conn     *pgx.Conn
@@ -64,7 +62,7 @@ type session struct {
 	idleSince time.Time
 }
 
-// dial opens a session.
+// dial opens a session. A login of a tenant's role gets a search path without the tenant's functions.
 func (i *Instance) dial(ctx context.Context, p purpose, user Credential, database string) (*session, error) {
 	cc, err := i.connConfig(p, user, database)
 	if err != nil {
@@ -131,6 +129,24 @@ func (s *session) identify(ctx context.Context) error {
 	return nil
 }
 
+func (s *session) server() ServerFacts {
+	c, f := s.conn.PgConn(), ServerFacts{Version: s.version, Identity: s.identity}
+	f.ReadOnly = c.ParameterStatus("in_hot_standby") == "on" || c.ParameterStatus("default_transaction_read_only") == "on"
+	if t, ok := c.Conn().(*tls.Conn); ok {
+		f.TLSVersion = tls.VersionName(t.ConnectionState().Version)
+	}
+	return f
+}
+
+// setOption is the privilege of pg_has_role that allows SET ROLE. Since PostgreSQL 16 a member can
+// have a grant without it.
+func (s *session) setOption() string {
+	if s.version >= 160000 {
+		return "SET"
+	}
+	return "MEMBER"
+}
+
 // close closes the connection, and waits until the server has ended the session. The server keeps
 // its socket open until then.
 func (s *session) close() {
@@ -184,7 +200,6 @@ type step struct {
 	sql    string
 }
 
-// apply runs the steps that are needed, in order.
 func (s *session) apply(ctx context.Context, subject string, steps ...step) error {
 	for _, step := range steps {
 		if !step.needed {
@@ -203,7 +218,6 @@ func (s *session) scan(ctx context.Context, subject, sql string, args []any, tar
 	return err
 }
 
-// collect reads all rows of a query.
 func collect[T any](ctx context.Context, s *session, subject, sql string, args []any, to pgx.RowToFunc[T]) ([]T, error) {
 	s.startStatement()
 	rows, _ := s.conn.Query(ctx, sql, args...) // CollectRows returns the error.
@@ -216,6 +230,7 @@ func (s *session) startStatement() {
 	s.answerBytes.Store(0)
 }
 
+// hook lets tests inject a failure before a write.
 func (s *session) hook(ctx context.Context, op Op, subject string) error {
 	if s.i.cfg.Hook == nil {
 		return nil
@@ -226,50 +241,6 @@ func (s *session) hook(ctx context.Context, op Op, subject string) error {
 	return nil
 }
 
-// wrap converts an error of the driver into one that is safe to show.
-func (i *Instance) wrap(op Op, subject string, err error) error {
-	if err == nil {
-		return nil
-	}
-	e := &Error{Op: op, Subject: subject, Address: i.cfg.address()}
-	if pg, ok := errors.AsType[*pgconn.PgError](err); ok {
-		e.Code, e.Message = pg.Code, firstLine(pg.Message)
-		switch {
-		case pg.Code == pgerrcode.InvalidAuthorizationSpecification:
-			e.Message += "; " + cmp.Or(loginHints[pg.Routine], "check pg_hba.conf and that the role has LOGIN")
-			if op == OpConnect && pg.Routine != "InitializeSessionUserId" {
-				e.Message += groupHint
-			}
-		case pg.Code == pgerrcode.InsufficientPrivilege:
-			e.Privilege = op.privilege(subject)
-		case pg.Code == pgerrcode.TooManyConnections && op == OpLogin && slices.Contains(limitRoutines, pg.Routine):
-			e.class = ErrLoginAtLimit
-		}
-		return e
-	}
-	e.Message, e.class = classify(err)
-	for _, c := range []error{context.Canceled, context.DeadlineExceeded} {
-		if errors.Is(err, c) {
-			e.cause = c
-		}
-	}
-	return e
-}
-
-// limitRoutines are the functions of the server that check the connection limits of a role and a
-// database. Both run after the authentication. The server translates its messages, so they cannot
-// be compared.
-var limitRoutines = []string{"InitializeSessionUserId", "CheckMyDatabase"}
-
-// loginHints has the next step after a rejected login, by the function of the server that rejected
-// it. The server uses one SQLSTATE for all reasons except the password.
-var loginHints = map[string]string{
-	"ClientAuthentication":    "allow this connection in pg_hba.conf with method scram-sha-256",
-	"auth_failed":             "pg_hba.conf selects another authentication method than scram-sha-256",
-	"InitializeSessionUserId": "the role must exist and have LOGIN",
-}
-
-// inTx runs f in a transaction.
 func (s *session) inTx(ctx context.Context, subject string, f func() error) error {
 	s.startStatement()
 	tx, err := s.conn.Begin(ctx)

@@ -35,8 +35,8 @@ func TestReasonOf(t *testing.T) {
 	}{
 		"conflict":                  {&postgresql.ConflictError{}, v1alpha1.ReasonConflict},
 		"data lost":                 {postgresql.DataLostError("x"), v1alpha1.ReasonDataLost},
-		"identity changed":          {postgresql.IdentityChangedError(postgresql.KindRole, "x"), v1alpha1.ReasonIdentityChanged},
-		"restored copy":             {&postgresql.RestoredCopyError{}, v1alpha1.ReasonRestoredCopy},
+		"identity changed":          {postgresql.ErrIdentityChanged, v1alpha1.ReasonIdentityChanged},
+		"restored copy":             {postgresql.ErrRestoredCopy, v1alpha1.ReasonRestoredCopy},
 		"in use":                    {postgresql.InUseError("orders", 2), v1alpha1.ReasonInUse},
 		"read-only":                 {code(pgerrcode.ReadOnlySQLTransaction), v1alpha1.ReasonReadOnly},
 		"no free connection":        {code(pgerrcode.TooManyConnections), v1alpha1.ReasonTooManyConnections},

@@ -37,11 +37,11 @@ var problems = []struct {
 		want: "PGDatabase DataLost Failing: follow the runbook",
 	},
 	{
-		name: "replaced database", part: "database", condition: "DatabaseReady", err: postgresql.IdentityChangedError("database", "shop_orders"),
+		name: "replaced database", part: "database", condition: "DatabaseReady", err: postgresql.ErrIdentityChanged,
 		want: "PGDatabase IdentityChanged Unknown: accept it",
 	},
 	{
-		name: "restored cluster", part: "database", condition: "PreflightPassed", err: &postgresql.RestoredCopyError{Active: true},
+		name: "restored cluster", part: "database", condition: "PreflightPassed", err: postgresql.ErrRestoredCopy,
 		want: "PGDatabase RestoredCopy Unknown: decide which cluster continues",
 	},
 	{

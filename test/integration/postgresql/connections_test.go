@@ -3,6 +3,7 @@ package postgresql
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -10,17 +11,18 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 )
 
-// stats returns the connections that the provider has opened for a PGDatabase's provider config.
-func (c *cluster) stats(t *testing.T, db *v1alpha1.PGDatabase) postgresql.Stats {
+// expectSessions fails the test unless the databases that match a pattern have had this many sessions, and
+// the management role has reused its connections since a time.
+func expectSessions(t *testing.T, since time.Time, pattern string, want int) {
 	t.Helper()
-	_, i, err := c.postgres.Connect(t.Context(), db)
-	if err != nil {
-		t.Fatal(err)
+	if n := query[int](t, "postgres", "SELECT sum(sessions)::int FROM pg_stat_database WHERE datname LIKE $1", pattern); n != want {
+		t.Errorf("%d sessions in %q, want %d", n, pattern, want)
 	}
-	return i.Stats()
+	if n := query[int](t, "postgres", "SELECT count(*) FROM pg_stat_activity WHERE usename = 'terdut_admin' AND backend_start > $1", since); n != 0 {
+		t.Errorf("%d new connections of the management role, want the existing ones to be reused", n)
+	}
 }
 
 // TestConnections verifies that a new database needs one new connection, which proves its login. That
@@ -29,7 +31,7 @@ func TestConnections(t *testing.T) {
 	c := newCluster(t)
 	first := c.create(t, "connections", "connections")
 	c.expect(t, first, xpv2.ReasonAvailable) // Opens the connections that all databases share.
-	before := c.stats(t, first)
+	start := time.Now()
 
 	const databases = 3
 	for i := range databases {
@@ -52,12 +54,5 @@ func TestConnections(t *testing.T) {
 		}
 		c.expect(t, db, xpv2.ReasonAvailable)
 	}
-	after := c.stats(t, first)
-	t.Logf("before %+v\nafter %+v", before, after)
-	if n := after.LoginConnections - before.LoginConnections; n != databases {
-		t.Errorf("%d logins for %d databases", n, databases)
-	}
-	if n := after.ManagementConnections + after.TenantConnections - before.ManagementConnections - before.TenantConnections; n != 0 {
-		t.Errorf("%d connections of the management role, want the existing ones to be reused", n)
-	}
+	expectSessions(t, start, "connections-%", databases)
 }

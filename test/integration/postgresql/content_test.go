@@ -95,19 +95,15 @@ func TestAllOptionsNeedOneConnection(t *testing.T) {
 	c.expect(t, first, xpv2.ReasonAvailable)
 	expectAnswer(t, "latin", "latin", "SHOW server_encoding", "LATIN1")
 
-	before := c.stats(t, first)
+	start := time.Now()
 	db := c.createWith(t, "furnished", func(p *parameters) {
 		p.Template, p.Schemas = "earth", []string{"app", `My "Tools", too`}
 		p.Extensions = []v1alpha1.Extension{{Name: "citext", Schema: p.Schemas[1]}, {Name: "earthdistance", Schema: "public"}}
 		p.Settings = v1alpha1.Settings{"search_path": `$user,App, "My ""Tools"", too" ,public`}
 	})
 	c.expect(t, db, xpv2.ReasonAvailable)
+	expectSessions(t, start, db.Name, 1)
 	expectAnswer(t, db.Name, db.Name, "CREATE TABLE t (name citext, place earth); SELECT count(*) FROM app.t", "0")
-	after := c.stats(t, first)
-	before.LoginConnections++
-	if before.Statements = after.Statements; before != after {
-		t.Errorf("got connections %+v, want %+v", after, before)
-	}
 }
 
 // TestInvalidOptionsCreateNothing verifies that mistakes in immutable fields are found before the

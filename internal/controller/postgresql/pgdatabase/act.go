@@ -26,8 +26,8 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed
 	return managed.ExternalUpdate{ConnectionDetails: e.connectionDetails(mg)}, err
 }
 
-// act ends access that is due, and applies the spec unless it is blocked. A failure of the first does
-// not prevent the second, which can have to give LOGIN back to the current role.
+// act ends the access of a leaked or previous credential, and applies the spec unless it is blocked. It
+// applies the spec even if EndAccess fails, because the current role may need its LOGIN back.
 func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
 	accessErr := e.EndAccess(ctx, mg, &f.Facts)
 	if !f.specBlocked {
@@ -52,19 +52,15 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	if created(f.Server) { // An adopted or restored database can have logins of an earlier spec.
 		e.disableUnlisted(ctx)
 	}
-	if err := e.applyRole(ctx, mg, f, f.Reservation.Role); err != nil {
+	if err := e.applyOwnerRole(ctx, mg, f); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
 	if err := e.instance.EnsureDatabase(ctx, f.Reservation, databaseSpec(mg, f, e.Config)); err != nil {
 		return e.failStep(mg, v1alpha1.TypeDatabaseReady, err)
 	}
-	// The login checks the new search path. An invalid option must not prevent a new password.
+	// Options come before logIn, which checks the search path. Their error comes after it, because an
+	// invalid option must not prevent a new password.
 	optionsErr := e.instance.EnsureOptions(ctx, f.Reservation, optionsOf(mg, f, e.Config))
-	if f.NeedsSecondLogin() {
-		if err := e.applyRole(ctx, mg, f, f.Reservation.Second); err != nil {
-			return e.failStep(mg, v1alpha1.TypeRoleReady, err)
-		}
-	}
 	content, err := e.logIn(ctx, mg, f)
 	if err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
@@ -81,7 +77,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 		return e.fail(mg, err)
 	}
 	e.reportServer(mg, f.Server)
-	if f.Credential.Issued() && created(f.Server) {
+	if f.Credential.Issued() && created(f.Server) { // logIn has verified everything, so Observe need not log in again.
 		v := &role.Verification{Unavailable: e.extensionError}
 		for _, x := range content.Extensions {
 			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})
@@ -103,52 +99,29 @@ func (e *external) revoke(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 	return errors.Join(err, e.RevokeReplaced(ctx, mg, &f.Facts))
 }
 
-// applyRole creates or updates the owner role or the second login.
-func (e *external) applyRole(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts, name string) (err error) {
-	r, server := f.Role(name)
+func (e *external) applyOwnerRole(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
 	// The spec can have changed since the preflight checks.
 	if err := role.CheckConnectionLimit(mg, f.Server.Role, e.Config); err != nil {
 		return err
 	}
-	if server.RoleRow == nil { // A new second login.
-		if _, err := e.instance.Reserve(ctx, r); err != nil {
-			return err
-		}
-	}
-	spec := f.RoleSpec(mg, name)
-	if spec.Password, err = f.InitialPassword(ctx, name); err != nil {
+	spec := f.RoleSpec(mg, e.Names.Role)
+	if spec.Password, err = f.InitialPassword(ctx, e.Names.Role); err != nil {
 		return err
 	}
-	return e.instance.EnsureRole(ctx, r, spec)
+	return e.instance.EnsureRole(ctx, f.Reservation, spec)
 }
 
-// logIn proves the password, records its version, and applies the content. All of this needs only
-// one new connection, which is expensive for the server. The password of the role changes only if the
-// server rejects the login.
+// logIn proves the password and applies schemas and extensions in the same session, because a new
+// connection is expensive for the server.
 func (e *external) logIn(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (content postgresql.ContentResult, err error) {
-	if !f.Credential.Issued() {
-		return content, nil
-	}
-	password, err := f.Credential.Read(ctx)
-	if err != nil {
-		return content, err
-	}
-	r, _ := f.Role(f.Credential.Login)
-	content, err = e.instance.EnsureContent(ctx, r, password, contentSpec(mg))
-	if errors.Is(err, postgresql.ErrPasswordRejected) {
-		if err := e.ReplacePassword(ctx, mg, &f.Facts); err != nil {
-			return content, err
-		}
+	err = e.ApplyCredential(ctx, mg, &f.Facts, func(r postgresql.Reservation, password string) (err error) {
 		content, err = e.instance.EnsureContent(ctx, r, password, contentSpec(mg))
+		return err
+	})
+	if err == nil && f.Credential.Issued() {
+		setup.Mark(mg, role.Passed(v1alpha1.TypeRoleReady))
 	}
-	if err != nil {
-		return content, err
-	}
-	if err := e.instance.RecordCredential(ctx, r, f.Credential.Version.ID); err != nil {
-		return content, err
-	}
-	setup.Mark(mg, role.Passed(v1alpha1.TypeRoleReady))
-	return content, nil
+	return content, err
 }
 
 // reportExtensions returns the errors of extensions. An extension that the server does not have is
@@ -165,7 +138,8 @@ func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results [
 		return connect.WithReason(errors.Join(errs...), v1alpha1.ReasonExtensionFailed) // An SQLSTATE can have a more precise reason.
 	}
 	c := role.Passed(v1alpha1.TypeExtensionsReady)
-	if e.extensionError = errors.Join(errs...); e.extensionError != nil {
+	e.extensionError = errors.Join(errs...)
+	if e.extensionError != nil {
 		c = role.Failed(c.Type, v1alpha1.ReasonExtensionUnavailable, e.extensionError.Error())
 	}
 	setup.Report(mg, e.Recorder, c)
@@ -175,7 +149,7 @@ func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results [
 // Delete drops the database and then its roles. The client checks the owner again before each drop.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalDelete, error) {
 	r, err := e.Held(ctx, mg)
-	if r == nil {
+	if r == nil { // Nothing is registered for this object, or the read has failed.
 		return managed.ExternalDelete{}, err
 	}
 	err = e.instance.DropDatabase(ctx, *r, mg.Spec.ForProvider.TerminateConnections)

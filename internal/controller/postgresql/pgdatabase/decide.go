@@ -23,7 +23,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
 
-// decide compares the facts with the spec. It has no side effects.
+// decide compares the facts with the spec. It has no side effects. The database is blocked, only
+// observed, created, ready to be created, or waits for its password.
 func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
 	p := &role.Plan{}
 	switch err := blocker(mg, f, cfg); {
@@ -106,7 +107,7 @@ func blocker(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) err
 			"or ask an administrator to add the namespace to spec.allowedNamespaces", role.ConfigName(cfg), mg.GetNamespace())
 	}
 	if err := cmp.Or(f.quotaExceeded, f.secretConflict, f.invalidOption); err != nil || created(f.Server) {
-		return err // An unavailable extension does not block a database that exists.
+		return err // The remaining checks only block the creation.
 	}
 	if f.templateSessions > 0 {
 		return postgresql.InUseError(templateOf(mg, cfg), f.templateSessions)
@@ -122,7 +123,8 @@ func blocker(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) err
 // checkLost fails if this object has created a database before, but neither the database nor its
 // registry row exists. The server was replaced or emptied. An administrator can allow a new database.
 func checkLost(mg *v1alpha1.PGDatabase, f *facts) error {
-	r, existed := f.Reservation, mg.Status.AtProvider.DatabaseOID > 0 || !meta.GetExternalCreateSucceeded(mg).IsZero()
+	r := f.Reservation
+	existed := mg.Status.AtProvider.DatabaseOID > 0 || !meta.GetExternalCreateSucceeded(mg).IsZero()
 	recreate := postgresql.Adoption{Database: r.Database, From: postgresql.Unregistered, To: r.Owner.Key(), Recreate: true}
 	gone := f.Server.Database == nil && f.Server.DatabaseRow == nil
 	if existed && gone && !slices.Contains(r.AdoptionRules.Adoptions, recreate) {
@@ -195,7 +197,7 @@ func required(mg *v1alpha1.PGDatabase) []xpv2.ConditionType {
 	return t
 }
 
-// pending returns a condition for each step after the preflight checks that has none.
+// pending returns the reason Pending for each step after the preflight checks that has no condition yet.
 func pending(mg *v1alpha1.PGDatabase) (c []xpv2.Condition) {
 	for _, t := range required(mg)[1:] {
 		if mg.GetCondition(t).Status == corev1.ConditionUnknown {
@@ -212,7 +214,7 @@ func delayed(r xpv2.ConditionReason, message string) xpv2.Condition {
 func databaseSpec(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) postgresql.DatabaseSpec {
 	p := mg.Spec.ForProvider
 	limit := role.Limit(p.ConnectionLimit)
-	if limit == -1 && f.Server.Imported() {
+	if limit == -1 && f.Server.Imported() { // Without a limit in the spec, it keeps its own.
 		limit = f.Server.Database.ConnectionLimit
 	}
 	return postgresql.DatabaseSpec{

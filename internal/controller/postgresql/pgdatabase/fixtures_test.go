@@ -25,7 +25,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
-	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
@@ -123,8 +122,8 @@ func (s *fakeServer) CheckDatabase(context.Context, string, postgresql.DatabaseS
 	return nil
 }
 
-func (s *fakeServer) ObserveOptions(context.Context, string, postgresql.Options) (postgresql.OptionFacts, error) {
-	return postgresql.OptionFacts{}, nil
+func (s *fakeServer) ObserveOptions(context.Context, string, postgresql.Options) (*postgresql.OptionFacts, error) {
+	return &postgresql.OptionFacts{}, nil
 }
 
 func (s *fakeServer) EnsureOptions(context.Context, postgresql.Reservation, postgresql.Options) error {
@@ -147,6 +146,10 @@ func (s *fakeServer) EnsureRole(_ context.Context, _ postgresql.Reservation, r p
 		}
 	}
 	return change(&s.changes.RoleApplied, s.changes.Reserved && s.facts.Role != nil, s.roleErr)
+}
+
+func (s *fakeServer) EnsureSecondLogin(ctx context.Context, r postgresql.Reservation, spec postgresql.RoleSpec) error {
+	return s.EnsureRole(ctx, r, spec)
 }
 
 func (s *fakeServer) EnsureDatabase(context.Context, postgresql.Reservation, postgresql.DatabaseSpec) error {
@@ -215,7 +218,7 @@ func newServerFacts(mods ...func(*postgresql.Facts)) *postgresql.Facts {
 // empty removes the role, the database and their registry rows.
 func empty(f *postgresql.Facts) { *f = postgresql.Facts{Server: f.Server} }
 
-// verified registry rows a version of the password.
+// verified records a version of the password.
 func verified(version string) func(*postgresql.Facts) {
 	return func(f *postgresql.Facts) { f.RoleRow.CredentialVersion = version }
 }
@@ -257,7 +260,7 @@ func newSecret(name, user, pass string) *corev1.Secret {
 	}
 }
 
-// A recorder registry rows the reasons of events.
+// A recorder records the reasons of events.
 type recorder struct{ events []event.Reason }
 
 func (r *recorder) Event(_ runtime.Object, e event.Event)    { r.events = append(r.events, e.Reason) }
@@ -277,12 +280,9 @@ func newExternal(t *testing.T, s *fakeServer, objects ...client.Object) *externa
 	pc := &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{UID: "config", Generation: 1}}
 	o := setup.Options{Secrets: secrets, Postgres: connect.NewPostgres(kube, secrets, nil), ControlPlane: "here", VerifyInterval: time.Hour}
 	offered := []v1alpha1.Template{{Name: "busy", Database: "busy"}, {Name: "idle", Database: "idle"}}
-	return &external{instance: s, usage: (&usage.Meter{}).Of, disableUnlisted: func(context.Context) {}, Client: &role.Client{
-		Connector: &role.Connector{Options: o, Kube: kube, Live: kube, Owners: owner.NewResolver(kube), Recorder: &recorder{}},
-		Config:    &connect.PostgresConfig{Object: pc, Server: v1alpha1.ServerSpec{Host: "db.example", Port: 5432, SSLMode: "verify-full", Templates: offered}},
-		Server:    s,
-		Names:     postgresql.Names{Database: "orders", Role: "shop"},
-	}}
+	c := &role.Connector{Options: o, Kube: kube, Live: kube, Owners: owner.NewResolver(kube), Recorder: &recorder{}}
+	cfg := &connect.PostgresConfig{Object: pc, Server: v1alpha1.ServerSpec{Host: "db.example", Port: 5432, SSLMode: "verify-full", Templates: offered}}
+	return &external{Client: c.NewClient(cfg, s, postgresql.Names{Database: "orders", Role: "shop"}), instance: s, disableUnlisted: func(context.Context) {}}
 }
 
 // controlled sets a composite with the uid tenant as the controller.

@@ -45,8 +45,8 @@ func TestConsumer(t *testing.T) {
 			e.Config.Server = server
 			e.Config.Server.Consumer = tc.consumer
 			tc.want.SSLMode = "verify-full"
-			if diff := cmp.Diff(tc.want, e.consumer(t.Context(), newDatabase())); diff != "" {
-				t.Errorf("consumer(...): -want, +got:\n%s", diff)
+			if diff := cmp.Diff(tc.want, (&connector{Connector: e.Connector}).consumerOf(t.Context(), newDatabase(), e.Config)); diff != "" {
+				t.Errorf("consumerOf(...): -want, +got:\n%s", diff)
 			}
 		})
 	}

@@ -16,14 +16,14 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 )
 
-// This file only runs during the import of a database that the provider did not create. Its owner
-// role has an old password that applications use. The first credential is either for the second
-// login, which makes the owner role the previous login, or it has this old password.
+// This file only runs during the import of a database that the provider did not create. Applications
+// use the old password of its owner role, so the provider must not replace it. There are two ways:
+// the first credential is for the second login, or import.passwordFrom provides the old password.
 
-// checkImport blocks an import that is unsafe. It reveals nothing without an administrator's consent.
+// checkImport blocks an import that is unsafe. It inspects only a database that spec.adoptions allows.
 func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
 	if allowed := f.Server.Check(postgresql.KindDatabase, f.Reservation) == nil; !allowed {
-		return nil
+		return nil // The preflight check reports the conflict.
 	}
 	check, err := e.instance.CheckImport(ctx, e.Names.Database, "")
 	if err != nil {
@@ -51,14 +51,15 @@ func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *
 	return nil
 }
 
-// protectOldPassword ignores a credential that would replace the old password. It returns the
-// credential that the import needs, or nil if the current one is that of the owner role.
+// protectOldPassword removes a credential from the facts if it would replace the old password. It
+// returns status.atProvider.import, which tells the composite which first credential to issue. That is
+// nil if the owner role can use the current credential.
 func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (*v1alpha1.ImportObservation, error) {
-	options, owner, last := ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{}), e.Names.Role, mg.Status.AtProvider.Import
+	options, owner := ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{}), e.Names.Role
 	logIn := func(password string) error {
 		return e.instance.LogIn(ctx, postgresql.Credential{Username: owner, Password: password}, e.Names.Database)
 	}
-	if f.Credential.Login == owner {
+	if f.Credential.Login == owner { // It must have the old password, unless the spec revokes that.
 		password, err := f.Credential.Read(ctx)
 		if err == nil && !options.RevokeOldPassword {
 			err = logIn(password)
@@ -79,10 +80,10 @@ func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDataba
 	}
 	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, postgresql.ErrLoginRejected) {
 		f.Blocked = role.Errorf(v1alpha1.ReasonImportRefused, "import.passwordFrom must have the current password of role %q: %s", owner, err.Error())
-		return last, nil
+		return mg.Status.AtProvider.Import, nil
 	}
 	if err != nil {
-		return last, err
+		return mg.Status.AtProvider.Import, err
 	}
 	return &v1alpha1.ImportObservation{Username: owner, PasswordFrom: ref}, nil
 }

@@ -19,13 +19,15 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// Observe gathers the facts, decides what to change, verifies the login if nothing differs, and reports.
+// Observe has four steps: gather reads the facts, decide compares them with the spec, verify logs in
+// if nothing differs, and reportPlan writes the conditions. Complete calls decide and verify.
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		return e.observeDeleted(ctx, mg)
 	}
-	f, err := e.gather(ctx, mg)
+	f := &facts{}
 	e.facts = f
+	err := e.gather(ctx, mg, f)
 	e.reportFacts(mg, f)
 	if err != nil {
 		return e.observeError(mg, err)
@@ -33,22 +35,24 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 	if setup.OnlyObserves(mg) {
 		return e.reportPlan(mg, f, decide(mg, f, e.Config)), nil
 	}
-	p, err := e.Complete(ctx, mg, &f.Facts,
+	plan, err := e.Complete(ctx, mg, &f.Facts,
 		func() *role.Plan { return decide(mg, f, e.Config) },
 		func(v *role.Verification) error { return e.verify(ctx, mg, f, v) })
 	if err != nil {
-		if p.Verify {
-			e.reportPlan(mg, f, p) // The preflight checks have passed.
+		if plan.Verify { // Only the verification has failed, so the status gets PreflightPassed.
+			e.reportPlan(mg, f, plan)
 		}
 		return e.observeError(mg, err)
 	}
-	f.specBlocked = p.Blocked
-	return e.reportPlan(mg, f, p), nil
+	f.specBlocked = plan.Blocked
+	return e.reportPlan(mg, f, plan), nil
 }
 
+// observeError returns the result of an Observe that has failed. It hides the error if a leak or the end
+// of an overlap needs an update first, and if the server of a Ready database is only busy.
 func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.ExternalObservation, error) {
-	if f := e.facts; f.MustEndAccess(mg) { // No failed read may delay this. Update observes again.
-		f.specBlocked = true
+	if e.facts.MustEndAccess(mg) {
+		e.facts.specBlocked = true
 		return role.EndAccessFirst, nil
 	}
 	if !role.StaysReady(mg, err) {
@@ -61,8 +65,7 @@ func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.Ext
 // observeDeleted reports whether Delete has to drop a database.
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
 	held := func() (*postgresql.Reservation, error) {
-		nameChanged, err := e.resolveName(ctx, mg)
-		if err := cmp.Or(nameChanged, err); err != nil {
+		if err := errors.Join(e.resolveName(ctx, mg)); err != nil {
 			return nil, err
 		}
 		return e.Held(ctx, mg)
@@ -75,13 +78,11 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) 
 type facts struct {
 	role.Facts
 
-	// consumer is the address for applications.
-	consumer v1alpha1.ConsumerObservation
 	// options are the settings and connect roles of a database that exists, or nil.
 	options *postgresql.OptionFacts
 	// secretConflict is set if the login check names the Secret of another composite.
 	secretConflict error
-	// specBlocked is true if the plan is blocked. An update then only ends access.
+	// specBlocked tells Update not to apply the spec, because the plan is blocked or a read has failed.
 	specBlocked bool
 
 	// The other facts are only read before the creation.
@@ -92,59 +93,61 @@ type facts struct {
 	available        map[string]postgresql.AvailableExtension
 }
 
-// gather reads the facts, and returns those that it has read before an error. If the database
-// belongs to another owner, it stops there.
-func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase) (f *facts, err error) {
-	f = &facts{consumer: e.consumer(ctx, mg)}
-	if f.Blocked, err = e.resolveName(ctx, mg); f.Blocked != nil || err != nil {
-		return f, err
+// gather fills in the facts. It stops at an error, and when f.Blocked is set, for example because the
+// database has another owner. The facts are incomplete then.
+func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
+	f.Blocked, err = e.resolveName(ctx, mg)
+	if err != nil || f.Blocked != nil {
+		return err
 	}
-	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil || setup.OnlyObserves(mg) {
-		return f, err
+	f.Server, err = e.instance.Observe(ctx, e.Names)
+	if err != nil || setup.OnlyObserves(mg) {
+		return err
 	}
 	if f.Reservation, err = e.Reservation(ctx, mg, f.Server); err != nil {
-		return f, err
+		return err
 	}
 	if f.Server.Unregistered() {
 		if err := e.checkImport(ctx, mg, f); err != nil || f.Blocked != nil {
-			return f, err
+			return err
 		}
 	}
 	if err := f.Server.Preflight(f.Reservation); err != nil {
 		f.Blocked = e.Explain(ctx, mg, f.Reservation, err)
-		return f, nil
+		return nil
 	}
 	if created(f.Server) {
-		options, err := e.instance.ObserveOptions(ctx, e.Names.Database, optionsOf(mg, f, e.Config))
-		if err != nil {
-			return f, err
-		}
-		f.options = &options
-	} else if err := e.gatherForCreation(ctx, mg, f); err != nil {
-		return f, err
+		f.options, err = e.instance.ObserveOptions(ctx, e.Names.Database, optionsOf(mg, f, e.Config))
+	} else {
+		err = e.gatherForCreation(ctx, mg, f)
+	}
+	if err != nil {
+		return err
 	}
 	if f.secretConflict, err = e.SecretConflict(ctx, mg); err != nil {
-		return f, err
+		return err
 	}
 	err = e.GatherCredentials(ctx, mg, &f.Facts)
-	if !f.Server.HasOldPassword() {
+	if !f.Server.HasOldPassword() { // The database was not imported, or its import is complete.
 		mg.Status.AtProvider.Import = nil
 	} else if err == nil {
 		mg.Status.AtProvider.Import, err = e.protectOldPassword(ctx, mg, f)
 	}
-	return f, err
+	return err
 }
 
+// gatherForCreation reads what can prevent a new database: limits, its template, and its extensions.
 func (e *external) gatherForCreation(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
 	if f.Server.WouldCreate(postgresql.KindDatabase, f.Reservation) {
 		allowed, err := connect.Allows(ctx, e.Kube, e.Config.AllowedNamespaces, mg.GetNamespace())
 		if err != nil {
 			return err
 		}
-		if err = e.instance.CheckQuota(ctx, f.Reservation); err != nil && !errors.Is(err, postgresql.ErrQuotaExceeded) {
-			return err
+		quotaErr := e.instance.CheckQuota(ctx, f.Reservation)
+		if quotaErr != nil && !errors.Is(quotaErr, postgresql.ErrQuotaExceeded) {
+			return quotaErr
 		}
-		f.namespaceDenied, f.quotaExceeded = !allowed, err
+		f.namespaceDenied, f.quotaExceeded = !allowed, quotaErr
 	}
 	if f.Server.Database == nil {
 		err = e.gatherTemplate(ctx, mg, f)
@@ -174,20 +177,9 @@ func (e *external) gatherTemplate(ctx context.Context, mg *v1alpha1.PGDatabase, 
 	return err
 }
 
-// consumer returns the address for applications.
-func (e *external) consumer(ctx context.Context, mg *v1alpha1.PGDatabase) v1alpha1.ConsumerObservation {
-	ca, err := e.Postgres.CABundle(ctx, e.Config)
-	if err != nil {
-		// Applications keep the current bundle while its Secret cannot be read.
-		ca = mg.Status.AtProvider.Consumer.CABundle
-	}
-	return e.Config.Consumer(ca)
-}
-
-// resolveName sets the name of the database, and the external name if it is missing. The database
-// that is registered for an object cannot change, so a changed external name blocks the object. An
-// object that only observes can change to another database. The blocker is a result for the status,
-// and err is a failed request.
+// resolveName sets e.Names, and the external name if it is missing. The registry has the database of an
+// object, and that cannot change: blocker says that a user has changed the external name. An object
+// that only observes can change to another database. err is a failed request.
 func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (blocker, err error) {
 	e.Names = role.NamesOf(mg)
 	if mg.Spec.ForProvider.Database == nil && !setup.OnlyObserves(mg) {
@@ -197,8 +189,8 @@ func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (bl
 		}
 		if len(registered) > 0 && !slices.Contains(registered, e.Names.Database) {
 			e.Names.Database = registered[0]
-			name := meta.GetExternalName(mg)
-			if renamed := name != "" && !meta.WasDeleted(mg); renamed || len(registered) > 1 {
+			// A deleted object, or one without an external name, continues with its only database.
+			if name := meta.GetExternalName(mg); name != "" && !meta.WasDeleted(mg) || len(registered) > 1 {
 				return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
 					"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
 			}
@@ -216,8 +208,8 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 		}
 	}
 	content, err := e.instance.Inspect(ctx, user, e.Names, contentSpec(mg))
-	if v.PasswordRejected = errors.Is(err, postgresql.ErrPasswordRejected); v.PasswordRejected {
-		return nil
+	if err != nil {
+		return err
 	}
 	if content.SchemaDrift {
 		v.Drift = append(v.Drift, "schemas")
@@ -229,12 +221,12 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 		}
 	}
 	differ := slices.DeleteFunc(specs, func(s postgresql.ExtensionSpec) bool { return installed[s.Name].Satisfies(s) })
-	if err != nil || len(differ) == 0 {
-		return err
+	if len(differ) == 0 {
+		return nil
 	}
 	available, err := e.instance.AvailableExtensions(ctx, differ)
 	for _, s := range differ {
-		// The server's list does not show which updates are possible, but a failed update does.
+		// An extension that no update can fix is not drift. v.Unavailable gets the first such error.
 		if why := cmp.Or(e.extensionError, unavailable(s, available)); why != nil {
 			v.Unavailable = cmp.Or(v.Unavailable, why)
 		} else {
@@ -244,15 +236,11 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 	return err
 }
 
-// reportFacts writes the facts into the status.
 func (e *external) reportFacts(mg *v1alpha1.PGDatabase, f *facts) {
 	o := &mg.Status.AtProvider
-	o.Consumer, o.DeletionPolicy = f.consumer, mg.Spec.ForProvider.DeletionPolicy
+	o.Consumer, o.Usage, o.DeletionPolicy = e.consumer, e.usage, mg.Spec.ForProvider.DeletionPolicy
 	if f.options != nil {
 		o.Settings, o.ConnectRoles = f.options.Applied.Settings, f.options.Applied.ConnectRoles
-	}
-	if u, ok := e.usage(mg.GetUID()); ok {
-		o.Usage = u.Report(o.Usage)
 	}
 	if f.Server != nil {
 		e.reportServer(mg, f.Server)
@@ -283,9 +271,9 @@ func (e *external) reportServer(mg *v1alpha1.PGDatabase, f *postgresql.Facts) {
 
 // reportPlan writes the conditions and the result of the verification, and returns the observation.
 func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *role.Plan) managed.ExternalObservation {
-	observation, o := e.Report(mg, &f.Facts, p), &mg.Status.AtProvider
+	observation := e.Report(mg, &f.Facts, p)
 	if v := f.Verification; v != nil && !v.PasswordRejected {
-		o.Extensions = v.Extensions
+		mg.Status.AtProvider.Extensions = v.Extensions
 	}
 	if p.Blocked {
 		e.Forget(mg)

@@ -1,10 +1,12 @@
 // Package pgdatabase reconciles PGDatabases: a PostgreSQL database, the login role that owns it,
 // and its extensions. Package role has the rules for that role and its credentials.
 //
-// Observe gathers the facts, decides what to change, and reports. Create and Update run the same
-// steps: they end the access that must end, reserve both names in the registry, and then apply the
-// role, the database, the password and the extensions. After an interruption, the next reconcile
-// finds the state on the server and continues.
+// To follow Observe, read observe.go and decide.go. They call package role for the credential
+// (lifecycle.go, credential.go), the plan (role.go) and the login (verify.go). The PostgreSQL client
+// reads the server (facts.go, options.go) and checks the owner (ownership.go).
+//
+// Create and Update run the same steps, in act.go. After an interruption, the next reconcile finds the
+// state on the server and continues.
 package pgdatabase
 
 import (
@@ -15,7 +17,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -77,12 +78,23 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGDatabase) (manag
 	if err != nil {
 		return nil, err
 	}
-	roles := &role.Client{Connector: c.Connector, Config: cfg, Server: instance, Names: role.NamesOf(mg)}
 	logins := group.LoginChecker{Kube: c.Kube, Live: c.Live, ControlPlane: c.ControlPlane}
-	return &external{Client: roles, instance: instance, usage: c.meter.Of, disableUnlisted: func(ctx context.Context) {
-		// Best effort: the probe of the provider config repeats this, and reports the roles and errors.
-		_, _ = logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool { return db.UID == mg.UID })
-	}}, nil
+	return &external{
+		Client: c.NewClient(cfg, instance, role.NamesOf(mg)), instance: instance, consumer: c.consumerOf(ctx, mg, cfg), usage: c.meter.Report(mg),
+		disableUnlisted: func(ctx context.Context) { // Best effort: the probe of the provider config repeats it, and reports.
+			_, _ = logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool { return db.UID == mg.UID })
+		},
+	}, nil
+}
+
+// consumerOf returns the address for applications.
+func (c *connector) consumerOf(ctx context.Context, mg *v1alpha1.PGDatabase, cfg *connect.PostgresConfig) v1alpha1.ConsumerObservation {
+	ca, err := c.Postgres.CABundle(ctx, cfg)
+	if err != nil {
+		// Applications keep the current bundle while its Secret cannot be read.
+		ca = mg.Status.AtProvider.Consumer.CABundle
+	}
+	return cfg.Consumer(ca)
 }
 
 // A server is the subset of *postgresql.Instance that this package uses.
@@ -95,14 +107,13 @@ type server interface {
 	CheckQuota(context.Context, postgresql.Reservation) error
 	AvailableExtensions(context.Context, []postgresql.ExtensionSpec) (map[string]postgresql.AvailableExtension, error)
 	CheckDatabase(ctx context.Context, name string, spec postgresql.DatabaseSpec) error
-	ObserveOptions(ctx context.Context, database string, o postgresql.Options) (postgresql.OptionFacts, error)
+	ObserveOptions(ctx context.Context, database string, o postgresql.Options) (*postgresql.OptionFacts, error)
 	Inspect(context.Context, postgresql.Credential, postgresql.Names, postgresql.ContentSpec) (postgresql.Content, error)
 
 	Reserve(context.Context, postgresql.Reservation) (*postgresql.Facts, error)
 	EnsureDatabase(context.Context, postgresql.Reservation, postgresql.DatabaseSpec) error
 	EnsureOptions(context.Context, postgresql.Reservation, postgresql.Options) error
 	EnsureContent(ctx context.Context, r postgresql.Reservation, password string, spec postgresql.ContentSpec) (postgresql.ContentResult, error)
-	RecordCredential(ctx context.Context, r postgresql.Reservation, version string) error
 	RevokePredecessor(context.Context, postgresql.Reservation, *postgresql.Facts) ([]string, error)
 	Retain(context.Context, postgresql.Reservation) error
 	DropDatabase(ctx context.Context, r postgresql.Reservation, terminate bool) error
@@ -113,18 +124,20 @@ type external struct {
 	*role.Client
 
 	instance server
-	// usage returns the last measurement of a database.
-	usage func(types.UID) (usage.Usage, bool)
+	// consumer and usage are for the status: the address for applications, and the last measurement.
+	consumer v1alpha1.ConsumerObservation
+	usage    *v1alpha1.UsageObservation
 	// disableUnlisted revokes the additional logins of the database that its Tenant does not list.
 	disableUnlisted func(context.Context)
 	// facts are those of the last Observe.
 	facts *facts
-	// extensionError is the error of an update of extensions that the server does not support.
+	// extensionError is set by Update if the server has no update path for an extension. The Observe
+	// that follows cannot see this in the server's list of versions.
 	extensionError error
 }
 
-// fail returns the error with its reason. The next reconcile verifies everything again, unless the
-// server was only busy.
+// fail returns the error with its condition reason. It forgets the cached verification, so that the
+// next reconcile logs in again, unless the server was only busy.
 func (e *external) fail(mg *v1alpha1.PGDatabase, err error) error {
 	r := group.ReasonOf(err)
 	if !errors.Is(err, postgresql.ErrOutOfResources) {
@@ -136,7 +149,7 @@ func (e *external) fail(mg *v1alpha1.PGDatabase, err error) error {
 	return connect.WithReason(err, r)
 }
 
-// failStep also sets the condition of the step that failed.
+// failStep is like fail, and also sets the condition t of the step that failed.
 func (e *external) failStep(mg *v1alpha1.PGDatabase, t xpv2.ConditionType, err error) error {
 	setup.Mark(mg, pending(mg)...)
 	failure := e.fail(mg, err)

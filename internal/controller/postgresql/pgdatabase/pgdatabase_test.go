@@ -25,6 +25,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
+	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
 )
 
 func TestConnect(t *testing.T) {
@@ -59,7 +60,7 @@ func TestConnect(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			mg := tc.mg
 			mg.Finalizers = []string{"f"}
-			c := &connector{Connector: newExternal(t, &fakeServer{}, mg.DeepCopy(), pc.DeepCopy(), newSecret("login", "admin", password)).Connector}
+			c := &connector{newExternal(t, &fakeServer{}, mg.DeepCopy(), pc.DeepCopy(), newSecret("login", "admin", password)).Connector, &usage.Meter{}}
 			if err := c.Kube.Get(t.Context(), client.ObjectKeyFromObject(mg), mg); err != nil {
 				t.Fatal(err)
 			}
@@ -94,7 +95,7 @@ func TestObserve(t *testing.T) {
 	ofOther := func(f *postgresql.Facts) {
 		f.RoleRow, f.DatabaseRow.Owner = nil, postgresql.Owner{ControlPlane: "here", UID: "other", Holder: "other"}
 	}
-	restored := &postgresql.RestoredCopyError{}
+	restored := postgresql.ErrRestoredCopy
 
 	type want struct {
 		Exists, UpToDate bool

@@ -4,13 +4,11 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/apimachinery/pkg/types"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
-	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
 )
 
 // TestReportFacts verifies that the status has the current facts and the last known OID, and that
@@ -19,26 +17,29 @@ func TestReportFacts(t *testing.T) {
 	e, mg := newExternal(t, &fakeServer{}), newDatabase()
 	mg.Spec.ForProvider.DeletionPolicy = "Delete"
 	consumer := v1alpha1.ConsumerObservation{Host: "db.example", Port: 5432}
-	e.reportFacts(mg, &facts{consumer: consumer, Facts: role.Facts{Server: newServerFacts(func(f *postgresql.Facts) {
+	e.consumer, e.usage = consumer, &v1alpha1.UsageObservation{Size: "200Mi"}
+	e.reportFacts(mg, &facts{Facts: role.Facts{Server: newServerFacts(func(f *postgresql.Facts) {
 		f.Database.Owner = "shop"
 		f.DatabaseRow.State = postgresql.StateRetained
 	})}})
 	want := v1alpha1.PGDatabaseObservation{
 		DatabaseOID: 20, Owner: "shop", Encoding: "UTF8", Locale: "C", ServerVersion: "17.2", ServerIdentity: "system",
 		Registry: v1alpha1.RegistryObservation{RecordedOwner: commonv1alpha1.RecordedOwner{Namespace: "shop", Name: "orders", UID: "uid"}, Retained: true},
-		Consumer: consumer, DeletionPolicy: "Delete",
+		Consumer: consumer, Usage: e.usage, DeletionPolicy: "Delete",
 	}
 	if diff := cmp.Diff(want, mg.Status.AtProvider); diff != "" {
 		t.Errorf("status of a database: -want, +got:\n%s", diff)
 	}
-	e.reportFacts(mg, &facts{consumer: consumer, Facts: role.Facts{Server: newServerFacts(empty)}})
-	want = v1alpha1.PGDatabaseObservation{DatabaseOID: 20, ServerVersion: "17.2", ServerIdentity: "system", Consumer: consumer, DeletionPolicy: "Delete"}
+	e.reportFacts(mg, &facts{Facts: role.Facts{Server: newServerFacts(empty)}})
+	want = v1alpha1.PGDatabaseObservation{
+		DatabaseOID: 20, ServerVersion: "17.2", ServerIdentity: "system", Consumer: consumer, Usage: e.usage, DeletionPolicy: "Delete",
+	}
 	if diff := cmp.Diff(want, mg.Status.AtProvider); diff != "" {
 		t.Errorf("status of a missing database: -want, +got:\n%s", diff)
 	}
 
 	// Clusters can share a server, and have objects with the same name.
-	e.reportFacts(mg, &facts{consumer: consumer, Facts: role.Facts{Server: newServerFacts(func(f *postgresql.Facts) {
+	e.reportFacts(mg, &facts{Facts: role.Facts{Server: newServerFacts(func(f *postgresql.Facts) {
 		f.DatabaseRow.Owner.ControlPlane = "there"
 	})}})
 	if got := mg.Status.AtProvider.Registry.RecordedOwner; !got.OtherCluster {
@@ -51,25 +52,6 @@ func TestReportFacts(t *testing.T) {
 	}
 	if diff := cmp.Diff(map[string]string{"endpoint": "db.example", "port": "5432", "username": "shop", "database": "orders"}, details); diff != "" {
 		t.Errorf("connectionDetails(...): -want, +got:\n%s", diff)
-	}
-}
-
-// TestReportUsage verifies that Observe reports the last measurement, and keeps the reported one
-// without a measurement.
-func TestReportUsage(t *testing.T) {
-	e, mg := newExternal(t, &fakeServer{facts: newServerFacts(empty)}), newDatabase()
-	measured := true
-	e.usage = func(types.UID) (usage.Usage, bool) {
-		return usage.Usage{Size: 200 << 20, Connections: 3, ConnectionLimit: 50}, measured
-	}
-	for range 2 {
-		if _, err := e.Observe(t.Context(), mg); err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(&v1alpha1.UsageObservation{Size: "200Mi", Connections: 3, ConnectionLimit: 50}, mg.Status.AtProvider.Usage); diff != "" {
-			t.Errorf("measured: %t: -want, +got:\n%s", measured, diff)
-		}
-		measured = false
 	}
 }
 

@@ -56,6 +56,7 @@ func TestVerifyAgain(t *testing.T) {
 		{"the interval is over", func() { e.Cached(mg, &f.Facts).At = time.Now().Add(-e.VerifyInterval) }, 1},
 		{"the interval of the provider config is over", func() {
 			e.Config.Server.VerifyInterval = &metav1.Duration{Duration: time.Minute}
+			e.Client = e.NewClient(e.Config, s, e.Names)
 			e.Cached(mg, &f.Facts).At = time.Now().Add(-2 * time.Minute)
 		}, 1},
 		{"an extension is missing", func() { mg.Generation++; delete(s.installed, "citext") }, 1},

@@ -25,6 +25,7 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	return managed.ExternalCreation{}, fail(mg, e.act(ctx, mg, e.facts))
 }
 
+// Update runs a revocation that Observe has requested, observes again, and then applies the spec.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
 	if f := e.revocation; f != nil {
 		if err := e.revoke(ctx, f); err != nil {
@@ -45,7 +46,7 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 // act ends access that is due, and applies the spec unless it is blocked. Without a password, it only
 // applies a demotion: a spec with fewer privileges than the role has.
 func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) error {
-	// After a demotion, an interrupted revocation can have left a session that is still starting.
+	// A demoted role is revoked even without LOGIN: an interrupted attempt can have left a starting session.
 	if f.Leaked(mg) || demoted(mg, f.Server) {
 		if err := e.revoke(ctx, f); err != nil {
 			return err
@@ -76,40 +77,17 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fact
 	if spec.Password, err = f.InitialPassword(ctx, e.Names.Role); err != nil {
 		return err
 	}
-	// The grants need a connection of the owner. A new credential does not wait for a free one.
+	// ErrLoginAtLimit means that the role is applied, but the grants wait for a free connection of the owner.
+	// The password is still proven then, unless the role must lose privileges.
 	err = e.instance.EnsureLogin(ctx, f.Reservation, spec, databaseOwner)
 	roleApplied := err == nil || errors.Is(err, postgresql.ErrLoginAtLimit) && !demoted(mg, f.Server)
 	if !roleApplied || !f.Credential.Issued() {
 		return err
 	}
-	return cmp.Or(err, e.prove(ctx, mg, f))
-}
-
-// prove applies the second login, logs in with the credential, and records its version. A role with
-// LOGIN gets the password only if the server rejects it.
-func (e *external) prove(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) error {
-	password, err := f.Credential.Read(ctx)
-	if err != nil {
-		return err
-	}
-	if f.NeedsSecondLogin() {
-		spec := f.RoleSpec(mg, e.Names.Second)
-		if spec.Password, err = f.InitialPassword(ctx, e.Names.Second); err != nil {
-			return err
-		}
-		if err := e.instance.EnsureSecondLogin(ctx, f.Reservation.SecondLogin(), spec); err != nil {
-			return err
-		}
-	}
-	r, _ := f.Role(f.Credential.Login)
-	err = e.instance.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database)
-	if errors.Is(err, postgresql.ErrPasswordRejected) { // The next Observe logs in again.
-		err = e.ReplacePassword(ctx, mg, f)
-	}
-	if err != nil {
-		return err
-	}
-	return e.instance.RecordCredential(ctx, r, f.Credential.Version.ID)
+	credentialErr := e.ApplyCredential(ctx, mg, f, func(r postgresql.Reservation, password string) error {
+		return e.instance.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database)
+	})
+	return cmp.Or(err, credentialErr)
 }
 
 // ownerCredential returns the current credential of the PGDatabase.
@@ -122,11 +100,11 @@ func (e *external) ownerCredential(ctx context.Context) (postgresql.Credential, 
 	return postgresql.Credential{Username: c.Login, Password: password}, err
 }
 
-// Delete revokes the access of the login and drops its role. If the database is dropped, too,
-// the role is dropped after that, because then it has no privileges any more.
+// Delete revokes the access of the login, then its privileges, and then drops its role. If the database
+// is dropped, too, the privileges disappear with it, and the role waits for that.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalDelete, error) {
 	r, err := e.Held(ctx, mg)
-	if r == nil {
+	if r == nil { // Nothing is registered for this object, or the read has failed.
 		return managed.ExternalDelete{}, err
 	}
 	db := e.database
@@ -136,7 +114,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 		if mg.Spec.ForProvider.Access == v1alpha1.AccessOwner {
 			_ = e.secureOwnerRole(ctx) // This must not block a deletion. The PGDatabase also verifies its password.
 		}
-		var owner postgresql.Credential
+		var owner postgresql.Credential // Only a session of the owner role can revoke the privileges.
 		if owner, err = e.ownerCredential(ctx); err == nil {
 			err = e.instance.RevokePrivileges(ctx, *r, owner)
 		}
@@ -146,18 +124,17 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	switch { // Cases that only set a condition keep the role, so the runtime calls Delete again.
 	case errors.Is(err, postgresql.ErrRestoredCopy):
 		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
-	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg): // The composite no longer has a deletion policy for it.
+	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg):
+		// The role was replaced. Users cannot choose Retain for a removed login, so the provider does.
 		return managed.ExternalDelete{}, fail(mg, e.instance.RetainRole(ctx, *r))
 	case err != nil && !ownerLoginFailed && !errors.Is(err, postgresql.ErrNotFound):
 		return managed.ExternalDelete{}, fail(mg, err)
-	case ownerLoginFailed && ownerWasReady:
-		// The owner role could log in so far: a rotation is not complete, or OpenBao does not answer.
-		// Otherwise, the deletion does not wait, and the role stays without LOGIN.
+	case ownerLoginFailed && ownerWasReady: // This is temporary: a rotation is not complete, or OpenBao does not answer.
 		message := fmt.Sprintf("waiting for the new password of the owner of PGDatabase %q", db.GetName())
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message))
 	case waitsForDatabase:
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonInUse, fmt.Sprintf("waiting for the deletion of PGDatabase %q", db.GetName())))
-	default:
+	default: // A role that still has privileges stays, without LOGIN.
 		return managed.ExternalDelete{}, fail(mg, e.Drop(ctx, mg, *r))
 	}
 	return managed.ExternalDelete{}, nil

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +23,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// Observe first checks whether the access of the login must end, because no other failure may delay that.
+// Then it gathers the facts, decides what to change, verifies the login if nothing differs, and reports.
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		exists, err := e.MustDrop(ctx, mg, func() (*postgresql.Reservation, error) { return e.Held(ctx, mg) }, e.instance.RetainRole)
@@ -45,10 +48,12 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.E
 	}
 	f := &role.Facts{Server: server}
 	e.facts = f
-	if err := e.gather(ctx, mg, f); err != nil && f.MustEndAccess(mg) { // No failed read may delay this.
+	err = e.gather(ctx, mg, f)
+	if err != nil && f.MustEndAccess(mg) { // A leak or the end of an overlap does not wait for a failed read.
 		f.Blocked = err
 		return role.EndAccessFirst, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return observeError(mg, err)
 	}
 	p, err := e.Complete(ctx, mg, f,
@@ -71,25 +76,23 @@ func observeError(mg *v1alpha1.PGLogin, err error) (managed.ExternalObservation,
 	return managed.ExternalObservation{}, connect.WithReason(err, group.ReasonOf(err))
 }
 
-// gather completes the facts. It reads the credentials also for a blocked login, whose access can end.
+// gather completes the facts. It continues for a blocked login that has a role, whose access may have to end.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) (err error) {
-	if f.Blocked = e.checkDatabase(mg, f.Server); f.Blocked != nil && !e.Holds(mg, f.Server.RoleRow) {
+	f.Blocked = e.checkDatabase(mg, f.Server)
+	if f.Blocked != nil && !e.Holds(mg, f.Server.RoleRow) {
 		return nil // A blocked object is a result, not a failure.
 	}
 	if f.Reservation, err = e.Reservation(ctx, mg, f.Server); err != nil {
 		return err
 	}
-	ownership := f.Server.Check(postgresql.KindRole, f.Reservation)
-	if ownership == nil && f.Server.Second != nil {
-		ownership = f.Server.Second.Check(postgresql.KindRole, f.Reservation)
-	}
-	f.Blocked = cmp.Or(f.Blocked, e.Explain(ctx, mg, f.Reservation, ownership), role.CheckConnectionLimit(mg, f.Server.Role, e.Config))
-	if ownership == nil {
+	conflict := f.Server.CheckRoles(f.Reservation)
+	f.Blocked = cmp.Or(f.Blocked, e.Explain(ctx, mg, f.Reservation, conflict), role.CheckConnectionLimit(mg, f.Server.Role, e.Config))
+	if conflict == nil {
 		err = e.GatherCredentials(ctx, mg, f)
 	}
 	if err == nil {
-		// The owner in the reservation is cached. If the composite has lost this object since, the probe of
-		// the provider config can disable the role, and an update must not enable it again.
+		// Check without a cache that the composite still has this object. Otherwise the provider disables
+		// the role as an unlisted login, and an update must not enable it again.
 		_, err = owner.Composite(ctx, e.Live, mg, v1alpha1.PGLoginGroupVersionKind)
 	}
 	if err == nil && f.Blocked == nil {
@@ -112,9 +115,9 @@ func (e *external) checkDatabase(mg *v1alpha1.PGLogin, f *postgresql.Facts) erro
 	if !sameDatabase || f.Database.Owner != role.NamesOf(e.database).Role {
 		return role.Errorf(v1alpha1.ReasonDatabaseNotReady, "PGDatabase %q does not exist, or its database is not ready", name)
 	}
-	// Both objects can have the same composite, and then the registry does not distinguish them.
-	for _, own := range []string{e.Names.Role, e.Names.Second} {
-		if n := role.NamesOf(e.database); own != "" && (own == n.Role || own == n.Second) {
+	// The registry would allow a role of the PGDatabase, if both objects have the same composite as their owner.
+	for _, own := range e.Names.Roles() {
+		if slices.Contains(role.NamesOf(e.database).Roles(), own) {
 			return role.Errorf(v1alpha1.ReasonConflict, "role %q belongs to PGDatabase %q: choose another name", own, name)
 		}
 	}
@@ -126,7 +129,7 @@ func decide(mg *v1alpha1.PGLogin, f *role.Facts) *role.Plan {
 	switch {
 	case f.Blocked != nil:
 		return role.Blocked(v1alpha1.TypeRoleReady, f.Blocked)
-	case demoted(mg, f.Server): // This needs neither a password nor a login, which the role could prevent.
+	case demoted(mg, f.Server): // A demotion must not wait for a password, or for a verification that the role can block.
 		return &role.Plan{Exists: true, Diff: []string{"access"}}
 	case !f.Credential.Issued():
 		return role.Blocked(v1alpha1.TypeRoleReady, f.Credential.Missing)
@@ -161,12 +164,9 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fac
 		return err
 	}
 	check, err := e.instance.CheckAccess(ctx, f.Reservation, loginSpec(mg, f), postgresql.Credential{Username: f.Credential.Login, Password: password})
-	switch {
-	case errors.Is(err, postgresql.ErrPasswordRejected):
-		v.PasswordRejected = true
-	case errors.Is(err, postgresql.ErrLoginAtLimit):
+	if errors.Is(err, postgresql.ErrLoginAtLimit) {
 		check = e.checkAsOwner(ctx, mg, f)
-	case err != nil:
+	} else if err != nil {
 		return err
 	}
 	if check.ClosedSchema != "" {

@@ -1,5 +1,6 @@
 // Package pglogin reconciles PGLogins: additional login roles of the database of a PGDatabase.
-// Package role has the rules that they share with owner roles.
+// Package role has the rules that they share with owner roles. A reconcile first ends access that must
+// end (revoke.go). Then it compares the role with the spec (observe.go), and changes it (act.go).
 package pglogin
 
 import (
@@ -66,12 +67,12 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGLogin) (managed.
 		return nil, err
 	}
 	p, db := mg.Spec.ForProvider, &v1alpha1.PGDatabase{}
-	// Without the PGDatabase, nothing in its database can change, so any valid name will do.
+	// The name of the database is a placeholder until the PGDatabase is found below.
 	names := postgresql.Names{Database: p.Role, Role: p.Role}
 	if p.SecondLogin != nil {
 		names.Second = p.SecondLogin.Name
 	}
-	e := &external{Client: &role.Client{Connector: c.Connector, Config: cfg, Server: instance, Names: names}, instance: instance}
+	e := &external{Client: c.NewClient(cfg, instance, names), instance: instance}
 	switch err := c.Kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.DatabaseRef.Name}, db); {
 	case kerrors.IsNotFound(err): // Observe reports this. A deletion continues without the PGDatabase.
 	case err != nil:
@@ -95,6 +96,6 @@ type external struct {
 	otherConfig bool
 	// facts are those of the last Observe.
 	facts *role.Facts
-	// revocation has the facts instead if the login is removed, expired or demoted, and may still have access.
+	// revocation is set by Observe if Update must first end the access of a removed, expired or demoted login.
 	revocation *role.Facts
 }

@@ -25,8 +25,8 @@ import (
 // reasonGrantsRemain is the reason of the event for roles that a login with the access Owner may have let in.
 const reasonGrantsRemain event.Reason = "GrantsRemain"
 
-// removed reports whether the composite no longer has this login. It deletes the object when Ready
-// has the reason Deleting, and can report until then that the login still has access.
+// removed reports whether the composite no longer has this login. The composite deletes the object
+// only when Ready has the reason Deleting, which Observe sets after the access has ended.
 func removed(mg *v1alpha1.PGLogin) bool {
 	return mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] != "" && mg.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete
 }
@@ -49,7 +49,7 @@ func hasAccess(f *postgresql.Facts) bool {
 // returns nil for a role that was replaced or has another owner, which is not the provider's to change.
 func (e *external) dueRevocation(ctx context.Context, mg *v1alpha1.PGLogin, server *postgresql.Facts) (f *role.Facts, err error) {
 	mustEnd := removed(mg) || expired(mg, server.Time) || demoted(mg, server)
-	if ended := !hasAccess(server) && !hadOwnerAccess(server); ended || !mustEnd {
+	if mayHaveAccess := hasAccess(server) || hadOwnerAccess(server); !mustEnd || !mayHaveAccess {
 		return nil, nil
 	}
 	f = &role.Facts{Server: server}
@@ -85,9 +85,9 @@ func (e *external) revoke(ctx context.Context, f *role.Facts) error {
 	return e.instance.ForgetAccess(ctx, f.Reservation)
 }
 
-// secureOwnerRole revokes the owner role if a login with the access Owner has changed its password.
-// Only the provider can restore that password, and it ends all sessions when it does. So if the password
-// still works, the login has no session as the owner role, and applications keep their sessions.
+// secureOwnerRole closes a way back: a login with the access Owner can set the password of the owner
+// role, and log in with it. If the expected password still works, that has not happened, because only the
+// provider can restore it and ends all sessions when it does. Otherwise the owner role is revoked.
 func (e *external) secureOwnerRole(ctx context.Context) error {
 	if e.database == nil {
 		return nil
@@ -108,7 +108,7 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 	switch {
 	case current.Login == names.Role || !current.Issued():
 		owner.Password, err = current.ReadCurrent(ctx)
-	case current.Earlier != nil && f.RoleRow.CredentialVersion != "":
+	case current.Earlier != nil && f.RoleRow.CredentialVersion != "": // The owner role is the previous login of a rotation.
 		owner.Password, err = current.Earlier(ctx, f.RoleRow.CredentialVersion)
 	default:
 		err = role.Errorf(v1alpha1.ReasonInUse, "the provider cannot check the password of this previous login: end it, or wait for its deadline")
@@ -121,7 +121,7 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 	}
 	r := postgresql.Reservation{Names: names, Owner: f.RoleRow.Owner}
 	if err := e.instance.Revoke(ctx, r); err != nil || current.Login != names.Role {
-		return err
+		return err // A previous login stays revoked. The current one gets its password and LOGIN back.
 	}
 	return e.instance.EnsureRole(ctx, r, postgresql.RoleSpec{ConnectionLimit: f.Role.ConnectionLimit, Password: owner.Password})
 }

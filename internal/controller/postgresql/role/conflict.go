@@ -22,8 +22,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// This file handles two name conflicts: a Secret that another composite uses, and a role or
-// database with another owner. A Secret is "delivered" when External Secrets has written it.
+// This file has the details of two name conflicts. The first half serves SecretConflict: two composites
+// name the same Secret, which External Secrets "delivers" for only one of them. The second half, from
+// Explain on, tells users what to do about a role or database with another owner.
 
 // deliveredFor returns the UID of the composite whose ExternalSecret controls the Secret, if any.
 func (c *Connector) deliveredFor(ctx context.Context, secret client.Object) (types.UID, error) {

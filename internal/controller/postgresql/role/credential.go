@@ -19,13 +19,13 @@ import (
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
-	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao/baosecret"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// This file reads passwords from a Secret or a BaoSecret, and says which role gets them.
+// This file reads the current credential of a PGDatabase or PGLogin from its source, a Secret or a
+// BaoSecret. With a second login, the source also has the user name: rotations alternate between two roles.
 
 // keyLeakedAt is the key with which a Secret confirms that its password was issued after a leak.
 const keyLeakedAt = "leakedAt"
@@ -48,7 +48,7 @@ type Credential struct {
 
 	// leakedAt returns the last leak before this version was issued, or nil.
 	leakedAt func(context.Context) *metav1.Time
-	values   []string // The result of Get.
+	values   []string // The cached result of Get: the password, and perhaps the user name.
 }
 
 func missing(format string, args ...any) *Credential {
@@ -87,10 +87,11 @@ func (c *Credential) ReadCurrent(ctx context.Context) (string, error) {
 }
 
 // Credential returns the current credential of an object. A missing source is not an error. proven
-// has the role of each version ID that has logged in before, and that need not be read again.
+// maps the version IDs that have logged in before to their roles. It does not read these versions again.
 func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[string]string) (*Credential, error) {
 	s := specOf(mg)
-	source, ref, inSecret := c.fromBaoSecret, s.PasswordFrom.BaoSecretRef, s.PasswordFrom.SecretKeyRef != nil
+	inSecret := s.PasswordFrom.SecretKeyRef != nil
+	source, ref := c.fromBaoSecret, s.PasswordFrom.BaoSecretRef
 	if inSecret {
 		source, ref = c.fromSecret, s.PasswordFrom.SecretKeyRef
 	}
@@ -119,7 +120,8 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[
 	if err != nil || s.SecondLogin == nil {
 		return cred, err
 	}
-	if cred.Login = cred.values[1]; cred.Login != s.Name && cred.Login != s.SecondLogin.Name {
+	cred.Login = cred.values[1]
+	if cred.Login != s.Name && cred.Login != s.SecondLogin.Name {
 		return missing("the user name that belongs to the password must be %q or %q: the roles keep their passwords", s.Name, s.SecondLogin.Name), nil
 	}
 	return cred, nil
@@ -130,7 +132,7 @@ func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, k
 	if err != nil || version == "" {
 		return missing("Secret %q does not exist: create it with key %q", name.Name, keys[0]), err
 	}
-	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: func(ctx context.Context) ([]string, error) {
+	get := func(ctx context.Context) ([]string, error) {
 		v, current, err := c.Secrets.Read(ctx, name, keys...)
 		if _, ok := errors.AsType[*connect.MissingSecretError](err); ok {
 			return nil, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
@@ -139,13 +141,15 @@ func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, k
 			return nil, errPasswordChanged // The Secret can have the password of the other login now.
 		}
 		return v, err
-	}, leakedAt: func(ctx context.Context) *metav1.Time {
+	}
+	leakedAt := func(ctx context.Context) *metav1.Time {
 		t := &metav1.Time{}
 		if v, current, err := c.Secrets.Read(ctx, name, keyLeakedAt); err != nil || current != version || t.UnmarshalQueryParameter(v[0]) != nil {
 			return nil // In doubt, the password counts as leaked.
 		}
 		return t
-	}}, nil
+	}
+	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakedAt: leakedAt}, nil
 }
 
 func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
@@ -170,7 +174,7 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 				return "", fmt.Errorf("invalid version of a password: %w", err)
 			}
 			v, err := baosecret.Read(ctx, c.OpenBao, earlier, keys[0])
-			return cmp.Or(v...), connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
+			return cmp.Or(v...), connect.WithReason(err, v1alpha1.ReasonCredentialNotReady) // v has one value, or none.
 		},
 		CheckCurrent: func(ctx context.Context) error {
 			current := &openbaov1alpha1.BaoSecret{}
@@ -188,72 +192,4 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 func versionOf(s *openbaov1alpha1.BaoSecret) v1alpha1.CredentialVersion {
 	v := s.Status.AtProvider.KVVersion
 	return v1alpha1.CredentialVersion{KV: v, ID: fmt.Sprintf("openbao/%s/%d/%d", s.GetUID(), cmp.Or(v.CreatedTime, &metav1.Time{}).Unix(), v.Version)}
-}
-
-// Role returns the reservation and the facts of the object's role, or of its second login.
-func (f *Facts) Role(name string) (postgresql.Reservation, *postgresql.Facts) {
-	if name != "" && name == f.Reservation.Second {
-		return f.Reservation.SecondLogin(), f.Server.Second
-	}
-	return f.Reservation, f.Server
-}
-
-// RoleSpec returns the desired state of a role, without a password. Of two alternating roles, only
-// that of the current credential gets LOGIN.
-func (f *Facts) RoleSpec(mg setup.Object, name string) postgresql.RoleSpec {
-	s := postgresql.RoleSpec{ConnectionLimit: Limit(specOf(mg).ConnectionLimit), KeepLogin: f.Reservation.Second != "" && name != f.Credential.Login}
-	if l, ok := mg.(*v1alpha1.PGLogin); ok && l.Spec.ForProvider.ValidUntil != nil {
-		s.ValidUntil = l.Spec.ForProvider.ValidUntil.Truncate(time.Second)
-	}
-	if db, ok := mg.(*v1alpha1.PGDatabase); ok && db.Spec.ForProvider.Import == nil && f.Server.HasOldPassword() {
-		s.ConnectionLimit = f.Server.Role.ConnectionLimit // The limit in the spec may be only a default.
-	}
-	if name != f.Reservation.Role {
-		s.ActsAs = f.Reservation.Role
-	}
-	return s
-}
-
-// InitialPassword returns the password for a new role, and for one that can log in again, because its
-// earlier password must not work. Other roles keep their password until the server rejects it.
-func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error) {
-	_, server := f.Role(name)
-	if server.Role == nil {
-		return f.Credential.Read(ctx)
-	}
-	if name != f.Credential.Login {
-		return "", nil
-	}
-	expires := server.Role.ValidUntil != nil
-	if !server.Role.Login || expires && !f.proven() {
-		return f.Credential.ReadCurrent(ctx)
-	}
-	return "", nil
-}
-
-// proven reports whether the current credential has logged in before.
-func (f *Facts) proven() bool {
-	_, login := f.Role(f.Credential.Login)
-	return login.Role != nil && login.RoleRow != nil && login.RoleRow.CredentialVersion == f.Credential.Version.ID
-}
-
-// CredentialDrift names what differs for the second login, and whether the credential must be proven.
-func (f *Facts) CredentialDrift(mg setup.Object) (drift []string) {
-	if second := f.Server.Second; second != nil {
-		for _, name := range second.RoleDrift(f.RoleSpec(mg, f.Reservation.Second)) {
-			drift = append(drift, "second login: "+name)
-		}
-		if second.RoleRow != nil && !f.owns(second) {
-			drift = append(drift, "second login: registry")
-		}
-	}
-	if f.Credential.Issued() && !f.proven() {
-		drift = append(drift, "credential")
-	}
-	return drift
-}
-
-// NeedsSecondLogin reports whether the second login exists, or the first password is issued for it.
-func (f *Facts) NeedsSecondLogin() bool {
-	return f.Server.Second != nil && (f.Server.Second.Role != nil || f.Credential.Login == f.Reservation.Second)
 }

@@ -72,7 +72,7 @@ func (c *Client) GatherCredentials(ctx context.Context, mg setup.Object, f *Fact
 		return err
 	}
 	status.Login = cmp.Or(status.Login, f.lastLogin())
-	other := r.Second
+	other := r.Second // The role that does not have the current credential.
 	if cmp.Or(f.Credential.Login, status.Login) == r.Second {
 		other = r.Role
 	}
@@ -95,7 +95,7 @@ func (f *Facts) lastLogin() string {
 	return f.Reservation.Second
 }
 
-// leakedAt returns the last leak that the object has reported, or nil.
+// leakedAt returns the last leak in the spec or the status of the object, or nil.
 func (s spec) leakedAt() *metav1.Time {
 	if s.SecondLogin == nil {
 		return nil
@@ -116,34 +116,38 @@ func (f *Facts) owns(server *postgresql.Facts) bool {
 	return server != nil && server.RoleRow != nil && server.RoleRow.Owner == f.Reservation.Owner
 }
 
+// proven reports whether the current credential has logged in before.
+func (f *Facts) proven() bool {
+	_, login := f.Role(f.Credential.Login)
+	return login.Role != nil && login.RoleRow != nil && login.RoleRow.CredentialVersion == f.Credential.Version.ID
+}
+
 // delivered reports whether this reconcile has found the current credential in the Secret.
 func (f *Facts) delivered() bool {
 	return f.Verification != nil && f.Verification.LoginCheck.Reason == v1alpha1.ReasonPassed && f.Credential.Issued()
 }
 
-// next returns the transition that is due, by the clock of the server. It has no side effects.
+// next returns the transition that is due, by the clock of the server. The first case that matches applies.
 func (f *Facts) next(mg setup.Object) transition {
 	switch {
-	case !f.owns(f.Server) || errors.Is(f.Blocked, postgresql.ErrRestoredCopy):
+	case !f.owns(f.Server) || errors.Is(f.Blocked, postgresql.ErrRestoredCopy): // The object must not change the roles.
 		return none
 	case commonv1alpha1.Later(specOf(mg).leakedAt(), f.lastLeak()):
 		return revokeLeaked
 	case f.previous == nil || !f.owns(f.previous.server):
 		return none
 	}
-	p, now := f.previous, f.Server.Time
-	s := p.status(f.delivered())
-	minOverlapOver := s.KeptUntil != nil && !s.KeptUntil.After(now)
+	previous, now := f.previous, f.Server.Time
+	overlap := previous.status(f.delivered())
+	minOverlapOver := overlap.KeptUntil != nil && !overlap.KeptUntil.After(now)
 	switch {
-	case !p.server.Role.Login: // A session has survived a revocation, and must not get an overlap.
+	case !previous.server.Role.Login: // A session has survived a revocation, and must not get an overlap.
 		return revokePrevious
-	case s.ValidUntil == nil:
+	case overlap.ValidUntil == nil: // The overlap has not begun.
 		return none
-	case !s.ValidUntil.After(now):
+	case !overlap.ValidUntil.After(now), minOverlapOver && previous.unused && IsTrue(mg, v1alpha1.TypeLoginVerified):
 		return revokePrevious
-	case minOverlapOver && p.unused && IsTrue(mg, v1alpha1.TypeLoginVerified):
-		return revokePrevious
-	case !p.superseded || s.ValidUntil.Unix() != p.server.Role.ValidUntil.Unix():
+	case !previous.superseded || overlap.ValidUntil.Unix() != previous.server.Role.ValidUntil.Unix(): // The server lacks the deadline.
 		return supersede
 	}
 	return none
@@ -158,10 +162,10 @@ func (f *Facts) Leaked(mg setup.Object) bool { return f.next(mg) == revokeLeaked
 // EndAccess runs the transition that is due. It is the first step of an update, and needs no password.
 func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error {
 	next := f.next(mg)
-	if next == none {
+	switch next {
+	case none:
 		return nil
-	}
-	if next == revokeLeaked {
+	case revokeLeaked:
 		if err := c.RevokeRoles(ctx, f.Reservation); err != nil {
 			f.Credential = &Credential{Missing: err} // A remaining session could change a new password.
 			return err
@@ -170,7 +174,7 @@ func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error
 	}
 	p := f.previous
 	if check := f.Credential.CheckCurrent; !p.superseded && check != nil {
-		if err := check(ctx); err != nil { // With an outdated cache, this would be the current login.
+		if err := check(ctx); err != nil { // With an outdated credential, p would be the current login.
 			return err
 		}
 	}
@@ -184,53 +188,12 @@ func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error
 // RevokeRoles revokes a role and its second login, unless that has another owner.
 func (c *Client) RevokeRoles(ctx context.Context, r postgresql.Reservation) (err error) {
 	for _, login := range r.Logins() {
-		if failure := c.Server.Revoke(ctx, login); login.Role == r.Role || !errors.Is(failure, postgresql.ErrConflict) {
+		failure := c.Server.Revoke(ctx, login)
+		if login.Role == r.Role || !errors.Is(failure, postgresql.ErrConflict) {
 			err = errors.Join(err, failure)
 		}
 	}
 	return err
-}
-
-// RevokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
-// could set the previous password again. It gets LOGIN back together with the new password. A role
-// without LOGIN is revoked again: an interrupted attempt can have left a session that is still starting.
-func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) error {
-	r, server := f.Role(f.Credential.Login)
-	if !specOf(mg).SecondLogin.KeepsUsername() || !f.Credential.Issued() {
-		return nil
-	}
-	if server.Role == nil || server.RoleRow == nil || server.RoleRow.CredentialVersion == f.Credential.Version.ID {
-		return nil
-	}
-	password, err := f.Credential.ReadCurrent(ctx)
-	if err != nil {
-		return err
-	}
-	// A new version can have the same password. The server checks that before anything that the
-	// later steps repair.
-	switch err := c.Server.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database); {
-	case errors.Is(err, postgresql.ErrPasswordRejected):
-		return c.Server.Revoke(ctx, r)
-	case errors.Is(err, postgresql.ErrUnreachable), errors.Is(err, postgresql.ErrTooManyConnections):
-		return err
-	}
-	return nil
-}
-
-// ReplacePassword sets the current password after the server has rejected it. A member of the role can
-// have set another one and opened sessions with it, so these end first.
-func (c *Client) ReplacePassword(ctx context.Context, mg setup.Object, f *Facts) (err error) {
-	r, server := f.Role(f.Credential.Login)
-	spec := f.RoleSpec(mg, r.Role)
-	if spec.Password, err = f.Credential.ReadCurrent(ctx); err != nil {
-		return err
-	}
-	if server.Role != nil && server.Role.HasMembers {
-		if err := c.Server.Revoke(ctx, r); err != nil {
-			return err
-		}
-	}
-	return c.Server.EnsureRole(ctx, r, spec)
 }
 
 // reportCredentials writes the states of both credentials into the status.

@@ -44,15 +44,15 @@ type previousLogin struct {
 	v1alpha1.PreviousLogin
 
 	server *postgresql.Facts
-	// superseded is true if the server has the start and the deadline of the overlap. Until then, start
-	// is the current time.
+	// superseded is true if the overlap has begun: the server has its start and its deadline. Until then,
+	// start is the current time.
 	superseded bool
 	start      time.Time
-	// Both lengths are equal for an explicit overlap.
+	// An unused login ends after minOverlap, any login after maxOverlap. An overlap in the spec sets both.
 	minOverlap, maxOverlap time.Duration
 	// keep is true for the old password of an imported role, until the spec revokes it.
 	keep bool
-	// Neither used nor unused is true if a read has failed.
+	// used and unused say whether Pods or sessions use the login. Both are false if a read has failed.
 	used, unused bool
 }
 
@@ -99,7 +99,7 @@ func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 	if kept := statusTime(p.start.Add(p.minOverlap)); kept.Before(s.ValidUntil) {
 		s.KeptUntil = kept
 	}
-	guaranteed := cmp.Or(s.KeptUntil, s.ValidUntil).Sub(p.start)
+	guaranteed := cmp.Or(s.KeptUntil, s.ValidUntil).Sub(p.start) // The login works for at least this long.
 	s.Overdue = p.used && p.superseded && p.server.Time.Sub(p.start) >= guaranteed/2
 	return &s
 }
@@ -123,7 +123,7 @@ func (c *Client) findUsers(ctx context.Context, mg setup.Object, p *previousLogi
 	for _, s := range sessions {
 		p.Users = append(p.Users, v1alpha1.LoginUser{Address: s.Address, Application: s.Application, Since: *statusTime(s.Since)})
 	}
-	if len(sessions) > 0 && !usedWithin(quietPeriod/10) { // An exact time would need a write in each poll.
+	if len(sessions) > 0 && !usedWithin(quietPeriod/10) { // Only coarse steps, or each poll would write the status.
 		p.LastUsedTime = statusTime(now)
 	}
 	if err = cmp.Or(err, podsErr); err != nil {
@@ -139,7 +139,7 @@ func (c *Client) podsBefore(ctx context.Context, mg setup.Object, t time.Time) (
 	if err := c.Live.Get(ctx, client.ObjectKey{Namespace: mg.GetNamespace(), Name: ref.Name}, secret); err != nil {
 		return nil, fmt.Errorf("cannot get Secret %q: %w", ref.Name, err)
 	}
-	// Templates can copy the password to any key.
+	// keys are those that contain the password, such as a connection URI.
 	keys := slices.DeleteFunc(slices.Collect(maps.Keys(secret.Data)), func(key string) bool {
 		return !bytes.Contains(secret.Data[key], secret.Data[ref.PasswordKey])
 	})
@@ -169,7 +169,8 @@ func keepsValue(pod *corev1.Pod, secret string, keys []string) bool {
 		reads := func(key string) bool {
 			return consume.HasVariable(c, secret, key) || consume.HasFile(&pod.Spec, c, secret, key)
 		}
-		once := func(u consume.Use) bool { return u.NeedsRestart || !reloads || i < len(pod.Spec.InitContainers) }
+		isInit := i < len(pod.Spec.InitContainers)
+		once := func(u consume.Use) bool { return u.NeedsRestart || !reloads || isInit }
 		if slices.ContainsFunc(keys, reads) && slices.ContainsFunc(consume.ContainerUses(&pod.Spec, c, consume.Target{Secret: secret}), once) {
 			return true
 		}

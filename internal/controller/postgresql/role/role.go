@@ -1,6 +1,9 @@
 // Package role manages login roles and their credentials, for the owner role of a PGDatabase and for
-// the role of a PGLogin. This file has the steps of a reconcile: Facts, a Plan, and its report.
-// The states of a credential are in lifecycle.go.
+// the role of a PGLogin. Each can have a second login: a role with which it alternates in rotations.
+// The registry is the table on the server that records the owner of each role and database.
+//
+// This file has the data of a reconcile, in the order of their use: the spec, a Client, the Facts that
+// it reads, and the Plan that follows from them. The states of a credential are in lifecycle.go.
 package role
 
 import (
@@ -99,8 +102,10 @@ type Server interface {
 	CheckCopy(context.Context) error
 	SessionsOf(ctx context.Context, role string, limit int) ([]postgresql.SessionGroup, error)
 	EnsureRole(context.Context, postgresql.Reservation, postgresql.RoleSpec) error
+	EnsureSecondLogin(context.Context, postgresql.Reservation, postgresql.RoleSpec) error
 	Expire(ctx context.Context, r postgresql.Reservation, superseded, deadline time.Time) error
 	Revoke(context.Context, postgresql.Reservation) error
+	RecordCredential(ctx context.Context, r postgresql.Reservation, version string) error
 	RecordLeak(context.Context, postgresql.Reservation, time.Time) error
 	DropRole(context.Context, postgresql.Reservation) (*postgresql.KeptRole, error)
 }
@@ -112,6 +117,13 @@ type Client struct {
 	Config *connect.PostgresConfig
 	Server Server
 	Names  postgresql.Names
+
+	maxVerificationAge time.Duration
+}
+
+// NewClient returns the Client for one reconcile.
+func (c *Connector) NewClient(cfg *connect.PostgresConfig, server Server, names postgresql.Names) *Client {
+	return &Client{Connector: c, Config: cfg, Server: server, Names: names, maxVerificationAge: cfg.VerifyInterval(c.VerifyInterval)}
 }
 
 // Disconnect does nothing, because the connections are shared.
@@ -158,12 +170,52 @@ func (c *Client) Reservation(ctx context.Context, mg setup.Object, server *postg
 	}, err
 }
 
-// CheckConnectionLimit verifies the limit of the provider config. A role can keep a higher limit.
+// Role returns the reservation and the facts of the object's role, or of its second login.
+func (f *Facts) Role(name string) (postgresql.Reservation, *postgresql.Facts) {
+	if name != "" && name == f.Reservation.Second {
+		return f.Reservation.SecondLogin(), f.Server.Second
+	}
+	return f.Reservation, f.Server
+}
+
+// RoleSpec returns the desired state of a role, without a password. Of two alternating roles, only
+// that of the current credential gets LOGIN.
+func (f *Facts) RoleSpec(mg setup.Object, name string) postgresql.RoleSpec {
+	s := postgresql.RoleSpec{ConnectionLimit: Limit(specOf(mg).ConnectionLimit), KeepLogin: f.Reservation.Second != "" && name != f.Credential.Login}
+	if l, ok := mg.(*v1alpha1.PGLogin); ok && l.Spec.ForProvider.ValidUntil != nil {
+		s.ValidUntil = l.Spec.ForProvider.ValidUntil.Truncate(time.Second)
+	}
+	if db, ok := mg.(*v1alpha1.PGDatabase); ok && db.Spec.ForProvider.Import == nil && f.Server.HasOldPassword() {
+		s.ConnectionLimit = f.Server.Role.ConnectionLimit // The limit in the spec may be only a default.
+	}
+	if name != f.Reservation.Role {
+		s.ActsAs = f.Reservation.Role
+	}
+	return s
+}
+
+// CredentialDrift names what differs for the second login, and whether the credential must be proven.
+func (f *Facts) CredentialDrift(mg setup.Object) (drift []string) {
+	if second := f.Server.Second; second != nil {
+		for _, name := range second.RoleDrift(f.RoleSpec(mg, f.Reservation.Second)) {
+			drift = append(drift, "second login: "+name)
+		}
+		if second.RoleRow != nil && !f.owns(second) {
+			drift = append(drift, "second login: registry")
+		}
+	}
+	if f.Credential.Issued() && !f.proven() {
+		drift = append(drift, "credential")
+	}
+	return drift
+}
+
+// CheckConnectionLimit fails if the spec exceeds the limit of the provider config. A role that already
+// has a higher limit can keep or lower it.
 func CheckConnectionLimit(mg setup.Object, role *postgresql.RoleFacts, cfg *connect.PostgresConfig) error {
 	highest, want := int(cfg.Limits.ConnectionLimit), Limit(specOf(mg).ConnectionLimit)
 	within := func(limit int) bool { return limit == -1 || want != -1 && want <= limit }
-	notRaised := role != nil && within(role.ConnectionLimit)
-	if highest == 0 || within(highest) || notRaised {
+	if highest == 0 || within(highest) || role != nil && within(role.ConnectionLimit) {
 		return nil
 	}
 	return Errorf(v1alpha1.ReasonLimitExceeded, "connectionLimit %d exceeds the highest value that %s allows: set it to a value from 1 to %d",
@@ -192,8 +244,8 @@ type Plan struct {
 func Blocked(step xpv2.ConditionType, err error) *Plan {
 	c := Failed(step, group.ReasonOf(err), err.Error())
 	p := &Plan{Exists: true, UpToDate: true, Blocked: true, Conditions: []xpv2.Condition{setup.NotReady(c.Reason, c.Message)}}
-	// These two are normal during the creation.
-	p.add(c, c.Reason != v1alpha1.ReasonDatabaseNotReady && c.Reason != v1alpha1.ReasonCredentialNotReady)
+	normalDuringCreation := c.Reason == v1alpha1.ReasonDatabaseNotReady || c.Reason == v1alpha1.ReasonCredentialNotReady
+	p.add(c, !normalDuringCreation)
 	return p
 }
 
@@ -227,9 +279,9 @@ func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
 		p.Warnings = append(p.Warnings, Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, f.Credential.Missing.Error()))
 	}
 	if c := v.LoginCheck; c.Type != "" {
-		// A credential that was not delivered yet causes no warning.
 		failed := c.Reason == v1alpha1.ReasonLoginRejected || c.Reason == v1alpha1.ReasonEndpointUnreachable
-		p.add(c, failed || c.Reason == v1alpha1.ReasonSecretNotReady && IsTrue(mg, c.Type))
+		secretLost := c.Reason == v1alpha1.ReasonSecretNotReady && IsTrue(mg, c.Type) // Not the first delivery.
+		p.add(c, failed || secretLost)
 	}
 	return p
 }
@@ -255,7 +307,8 @@ func (p *Plan) AddReady(steps ...xpv2.ConditionType) {
 // A restored copy of the Kubernetes cluster must not change a server that the original still uses.
 // With an error, it returns the last plan.
 func (c *Client) Complete(ctx context.Context, mg setup.Object, f *Facts, decide func() *Plan, logIn func(*Verification) error) (p *Plan, err error) {
-	if p = decide(); p.Verify {
+	p = decide()
+	if p.Verify {
 		if f.Verification, err = c.Verify(ctx, mg, f, logIn); err != nil {
 			return p, err
 		}
@@ -278,26 +331,10 @@ func (c *Client) Report(mg setup.Object, f *Facts, p *Plan) managed.ExternalObse
 	for _, w := range p.Warnings {
 		setup.Report(mg, c.Recorder, w)
 	}
-	if p.Exists && p.UpToDate && f.MustEndAccess(mg) { // A blocked plan does not prevent this.
+	if p.Exists && p.UpToDate && f.MustEndAccess(mg) { // Even a blocked object must get an update for this.
 		return EndAccessFirst
 	}
 	return managed.ExternalObservation{ResourceExists: p.Exists, ResourceUpToDate: p.UpToDate, Diff: strings.Join(p.Diff, ", ")}
-}
-
-// Update calls act and observes the result, so that Ready is correct without another reconcile. It does
-// so again if mustEndAccess is true then, which happens if a new credential was already delivered.
-func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalClient[T], act func() error, mustEndAccess func() bool) error {
-	for round := 1; round == 1 || round == 2 && mustEndAccess(); round++ {
-		if err := act(); err != nil {
-			return err
-		}
-		if o, err := e.Observe(ctx, mg); err != nil {
-			return err
-		} else if !o.ResourceUpToDate {
-			setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "it still differs after an update: "+o.Diff))
-		}
-	}
-	return nil
 }
 
 // StaysReady reports whether the object is Ready, and its check failed only because the server is

@@ -25,7 +25,7 @@ import (
 // A Verification is the result of the checks that need a new session.
 type Verification struct {
 	At time.Time
-	// Overdue is true if the next verification waits for a free connection.
+	// Overdue is true if the next verification is due, but waits for a free connection.
 	Overdue bool
 	// PasswordRejected is true if the server rejected the role's password. Nothing else is known then.
 	PasswordRejected bool
@@ -45,7 +45,7 @@ type Verification struct {
 
 	// withheld is true if a new credential must not be delivered, because applications could not use it.
 	withheld bool
-	inputs   string
+	inputs   string // See inputsOf.
 }
 
 // inputsOf returns a value that changes with everything that a verification depends on.
@@ -82,39 +82,45 @@ func (c *Connector) Forget(mg client.Object) {
 func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn func(*Verification) error) (*Verification, error) {
 	v := c.Cached(mg, f)
 	if v != nil {
-		v.Overdue = time.Since(v.At) >= c.Config.VerifyInterval(c.VerifyInterval)
+		v.Overdue = time.Since(v.At) >= c.maxVerificationAge
 	}
-	// The last free connection is left to the application.
+	// A routine verification does not take the application's last free connection.
 	if v == nil || v.Overdue && !f.Server.FewConnections {
 		v = &Verification{}
-		if err := logIn(v); err != nil {
-			return nil, err
-		}
-		if v.PasswordRejected {
+		switch err := logIn(v); {
+		case errors.Is(err, postgresql.ErrPasswordRejected):
 			c.Forget(mg)
-			return v, nil
+			return &Verification{PasswordRejected: true}, nil
+		case err != nil:
+			return nil, err
 		}
 		c.Remember(mg, f, v)
 	}
-	check := specOf(mg).loginCheck
-	if check == nil {
-		return v, nil
-	}
-	secret := types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name}
-	version, err := c.Secrets.Version(ctx, secret)
-	if err == nil && (v.LoginCheck.Reason != v1alpha1.ReasonPassed || v.SecretVersion != version) {
-		v.SecretVersion, v.withheld = version, false
-		v.LoginCheck, err = c.verifySecret(ctx, mg, secret, f.Credential)
-	}
-	if err == nil && v.LoginCheck.Reason == v1alpha1.ReasonPending {
-		err = c.verifyBeforeDelivery(ctx, mg, f, v)
-	}
-	if err != nil {
-		// The status must not have the new version while LoginVerified is about the previous one: the
-		// previous password could already have expired when the new credential is delivered.
+	// After an error, there is no result. Otherwise the status could get a new version while LoginVerified
+	// is about the previous one, and the previous password could expire before the new one is delivered.
+	if err := c.checkLogin(ctx, mg, f, v); err != nil {
 		return nil, err
 	}
 	return v, nil
+}
+
+// checkLogin sets v.LoginCheck, unless the same version of the Secret has passed before.
+func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
+	check := specOf(mg).loginCheck
+	if check == nil {
+		return nil
+	}
+	secret := types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name}
+	version, err := c.Secrets.Version(ctx, secret)
+	if err != nil || v.LoginCheck.Reason == v1alpha1.ReasonPassed && v.SecretVersion == version {
+		return err
+	}
+	v.SecretVersion, v.withheld = version, false
+	v.LoginCheck, err = c.verifySecret(ctx, mg, secret, f.Credential)
+	if err != nil || v.LoginCheck.Reason != v1alpha1.ReasonPending {
+		return err
+	}
+	return c.verifyBeforeDelivery(ctx, mg, f, v) // The Secret still has the previous credential.
 }
 
 // verifySecret returns LoginVerified. It logs in with the Secret, unless that has the proven credential.
@@ -149,7 +155,7 @@ func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types
 }
 
 // verifyBeforeDelivery tries a new credential at the address for applications, unless the previous one has
-// already ended. A composite delivers a credential when the status has its version.
+// already ended. If that fails, the status does not get its version, so the composite does not deliver it.
 func (c *Client) verifyBeforeDelivery(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
 	if f.previous == nil || specOf(mg).status.CredentialVersion.ID == f.Credential.Version.ID {
 		return nil

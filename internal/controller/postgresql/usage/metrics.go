@@ -14,10 +14,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
-// A collector exports the usage and the age of the password of each PGDatabase that exists when
-// Prometheus scrapes. A replica that is not the leader has no measurements.
-type collector struct{ meter *Meter }
-
 var (
 	labels          = []string{"namespace", "name"}
 	descSize        = prometheus.NewDesc("terdut_database_size_bytes", "Size of the database on disk.", labels, nil)
@@ -28,18 +24,19 @@ var (
 )
 
 // Describe implements prometheus.Collector.
-func (c *collector) Describe(d chan<- *prometheus.Desc) {
+func (m *Meter) Describe(d chan<- *prometheus.Desc) {
 	for _, desc := range []*prometheus.Desc{descSize, descConnections, descLimit, descCreated} {
 		d <- desc
 	}
 }
 
-// Collect implements prometheus.Collector.
-func (c *collector) Collect(m chan<- prometheus.Metric) {
+// Collect exports the usage and the age of the password of each PGDatabase that exists when Prometheus
+// scrapes. A replica that is not the leader has no measurements.
+func (m *Meter) Collect(metrics chan<- prometheus.Metric) {
 	l := &v1alpha1.PGDatabaseList{}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if err := c.meter.kube.List(ctx, l); err != nil {
+	if err := m.kube.List(ctx, l); err != nil {
 		return // The cache is not ready. An invalid metric would break the whole scrape.
 	}
 	// Duplicate series would break the whole scrape. Users can set owner references, so that two
@@ -50,14 +47,14 @@ func (c *collector) Collect(m chan<- prometheus.Metric) {
 	exported := map[[2]string]bool{}
 	for i := range l.Items {
 		db := &l.Items[i]
-		u, ok := c.meter.Of(db.GetUID())
+		u, ok := m.Of(db.GetUID())
 		id := [2]string{db.Namespace, nameOf(db)}
 		if !ok || exported[id] {
 			continue
 		}
 		exported[id] = true
 		export := func(d *prometheus.Desc, value float64) {
-			m <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, id[:]...)
+			metrics <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, id[:]...)
 		}
 		export(descConnections, float64(u.Connections))
 		if u.ConnectionLimit > 0 {
@@ -68,7 +65,7 @@ func (c *collector) Collect(m chan<- prometheus.Metric) {
 		}
 		if ref := db.Spec.ForProvider.Owner.PasswordFrom.BaoSecretRef; ref != nil {
 			s := &openbaov1alpha1.BaoSecret{}
-			if err := c.meter.kube.Get(ctx, types.NamespacedName{Namespace: db.Namespace, Name: ref.Name}, s); err == nil && s.Status.AtProvider.Version > 0 {
+			if err := m.kube.Get(ctx, types.NamespacedName{Namespace: db.Namespace, Name: ref.Name}, s); err == nil && s.Status.AtProvider.Version > 0 {
 				export(descCreated, float64(s.GeneratedTime().Unix()))
 			}
 		}

@@ -95,7 +95,7 @@ func (m *Meter) Setup(mgr ctrl.Manager, o setup.Options) error {
 	if !o.DatabaseMetrics {
 		return nil
 	}
-	if err := metrics.Registry.Register(&collector{meter: m}); err != nil {
+	if err := metrics.Registry.Register(m); err != nil {
 		return fmt.Errorf("cannot register metrics of databases: %w", err)
 	}
 	return nil
@@ -116,7 +116,7 @@ func (m *Meter) Of(uid types.UID) (Usage, bool) {
 }
 
 // measure starts to measure all databases, and forgets those without a PGDatabase. A slow server does
-// not delay the others.
+// not delay the others. Only tests wait for the result.
 func (m *Meter) measure(ctx context.Context) *sync.WaitGroup {
 	running, l := &sync.WaitGroup{}, &v1alpha1.PGDatabaseList{}
 	if err := m.kube.List(ctx, l); err != nil {
@@ -127,7 +127,8 @@ func (m *Meter) measure(ctx context.Context) *sync.WaitGroup {
 	for i := range l.Items {
 		db := &l.Items[i]
 		if keys := connect.ConfigKeyOf(db); len(keys) > 0 && !meta.WasDeleted(db) {
-			exists[db.GetUID()], configs[keys[0]] = true, append(configs[keys[0]], db)
+			exists[db.GetUID()] = true
+			configs[keys[0]] = append(configs[keys[0]], db)
 		}
 	}
 	m.mu.Lock()
@@ -157,7 +158,7 @@ func (m *Meter) measure(ctx context.Context) *sync.WaitGroup {
 	return running
 }
 
-// measureServer measures the databases of one provider config.
+// measureServer counts the connections of all databases of a provider config, and measures the sizes that are due.
 func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatabase) error {
 	counting, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
@@ -230,10 +231,11 @@ const (
 	minConnectionChange = 10
 )
 
-// Report returns the usage for a status, given the current one. It returns the current one if
-// nothing has changed significantly, because Crossplane reconciles a Tenant after each update of
-// its PGDatabase.
-func (u Usage) Report(current *v1alpha1.UsageObservation) *v1alpha1.UsageObservation {
+// Report returns the usage for the status of a PGDatabase. It returns the current one unless it has changed
+// significantly, because Crossplane reconciles a Tenant after each update of its PGDatabase.
+func (m *Meter) Report(db *v1alpha1.PGDatabase) *v1alpha1.UsageObservation {
+	current := db.Status.AtProvider.Usage
+	u, measured := m.Of(db.GetUID())
 	was := v1alpha1.UsageObservation{ConnectionLimit: int32(u.ConnectionLimit)}
 	if current != nil {
 		was = *current
@@ -241,7 +243,7 @@ func (u Usage) Report(current *v1alpha1.UsageObservation) *v1alpha1.UsageObserva
 	size, _ := resource.ParseQuantity(was.Size) // Zero for an empty or invalid value.
 	sizeChanged := u.Size > 0 && differs(u.Size, size.Value(), minSizeChange, size.Value())
 	connectionsChanged := differs(int64(u.Connections), int64(was.Connections), minConnectionChange, int64(u.ConnectionLimit))
-	if !sizeChanged && !connectionsChanged && was.ConnectionLimit == int32(u.ConnectionLimit) {
+	if changed := sizeChanged || connectionsChanged || was.ConnectionLimit != int32(u.ConnectionLimit); !measured || !changed {
 		return current
 	}
 	if u.Size > 0 {

@@ -54,7 +54,7 @@ func database(name, tenant string) *v1alpha1.PGDatabase {
 func series(t *testing.T, m *Meter) map[string]float64 {
 	t.Helper()
 	r := prometheus.NewPedanticRegistry()
-	r.MustRegister(&collector{meter: m})
+	r.MustRegister(m)
 	families, err := r.Gather()
 	if err != nil {
 		t.Fatalf("cannot gather metrics: %v", err)
@@ -165,7 +165,13 @@ func TestReport(t *testing.T) {
 		"size not measured after all": {reported("900Mi", 10, 50), Usage{Connections: 11, ConnectionLimit: 50}, reported("900Mi", 10, 50)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, tc.usage.Report(tc.current)); diff != "" {
+			m, db := &Meter{}, &v1alpha1.PGDatabase{}
+			db.Status.AtProvider.Usage = tc.current
+			if diff := cmp.Diff(tc.current, m.Report(db)); diff != "" {
+				t.Errorf("without a measurement: -want, +got:\n%s", diff)
+			}
+			m.last = map[types.UID]measurement{db.UID: {Usage: tc.usage}}
+			if diff := cmp.Diff(tc.want, m.Report(db)); diff != "" {
 				t.Errorf("Report(...): -want, +got:\n%s", diff)
 			}
 		})

@@ -1,0 +1,190 @@
+package role
+
+import (
+	"context"
+	"errors"
+
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
+)
+
+// This file has the steps that PGDatabases and PGLogins share in Update, which give a role its password,
+// and then those of Delete. An object only drops or retains what it holds: rows in the ownership registry
+// that contain its UID.
+
+// Update calls act and observes the result, so that Ready is correct without another reconcile.
+func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalClient[T], act func() error, mustEndAccess func() bool) error {
+	actAndObserve := func() error {
+		if err := act(); err != nil {
+			return err
+		}
+		o, err := e.Observe(ctx, mg)
+		if err == nil && !o.ResourceUpToDate {
+			setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "it still differs after an update: "+o.Diff))
+		}
+		return err
+	}
+	if err := actAndObserve(); err != nil || !mustEndAccess() {
+		return err
+	}
+	return actAndObserve() // The Secret already has the new credential, so the previous one gets its deadline.
+}
+
+// RevokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
+// could set the previous password again. It gets LOGIN back together with the new password. A role
+// without LOGIN is revoked again: an interrupted attempt can have left a session that is still starting.
+func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) error {
+	r, server := f.Role(f.Credential.Login)
+	registered := server.Role != nil && server.RoleRow != nil
+	if !specOf(mg).SecondLogin.KeepsUsername() || !f.Credential.Issued() || !registered || f.proven() {
+		return nil
+	}
+	password, err := f.Credential.ReadCurrent(ctx)
+	if err != nil {
+		return err
+	}
+	// A new version can have the same password. Other login errors are drift that later steps repair.
+	switch err := c.Server.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database); {
+	case errors.Is(err, postgresql.ErrPasswordRejected):
+		return c.Server.Revoke(ctx, r)
+	case errors.Is(err, postgresql.ErrUnreachable), errors.Is(err, postgresql.ErrTooManyConnections):
+		return err
+	}
+	return nil
+}
+
+// InitialPassword returns the password for a new role, and for one that can log in again, because its
+// earlier password must not work. Other roles keep their password until the server rejects it.
+func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error) {
+	_, server := f.Role(name)
+	if server.Role == nil {
+		return f.Credential.Read(ctx)
+	}
+	regainsAccess := !server.Role.Login || server.Role.ValidUntil != nil && !f.proven()
+	if name == f.Credential.Login && regainsAccess {
+		return f.Credential.ReadCurrent(ctx)
+	}
+	return "", nil
+}
+
+// ApplyCredential applies the second login, proves the current password with logIn, and records its version
+// in the registry. The role only gets that password if the server rejects it.
+func (c *Client) ApplyCredential(ctx context.Context, mg setup.Object, f *Facts, logIn func(r postgresql.Reservation, password string) error) error {
+	if err := c.applySecondLogin(ctx, mg, f); err != nil || !f.Credential.Issued() {
+		return err
+	}
+	password, err := f.Credential.Read(ctx)
+	if err != nil {
+		return err
+	}
+	r, _ := f.Role(f.Credential.Login)
+	err = logIn(r, password)
+	if errors.Is(err, postgresql.ErrPasswordRejected) {
+		if err = c.replacePassword(ctx, mg, f); err == nil {
+			err = logIn(r, password)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return c.Server.RecordCredential(ctx, r, f.Credential.Version.ID)
+}
+
+// applySecondLogin updates the second login if it exists, and creates it for its first password.
+func (c *Client) applySecondLogin(ctx context.Context, mg setup.Object, f *Facts) (err error) {
+	name := f.Reservation.Second
+	if f.Server.Second == nil || f.Server.Second.Role == nil && f.Credential.Login != name {
+		return nil
+	}
+	spec := f.RoleSpec(mg, name)
+	if spec.Password, err = f.InitialPassword(ctx, name); err != nil {
+		return err
+	}
+	return c.Server.EnsureSecondLogin(ctx, f.Reservation.SecondLogin(), spec)
+}
+
+// replacePassword sets the current password after the server has rejected it. A member of the role can
+// have set another one and opened sessions with it, so these end first.
+func (c *Client) replacePassword(ctx context.Context, mg setup.Object, f *Facts) (err error) {
+	r, server := f.Role(f.Credential.Login)
+	spec := f.RoleSpec(mg, r.Role)
+	if spec.Password, err = f.Credential.ReadCurrent(ctx); err != nil {
+		return err
+	}
+	if server.Role != nil && server.Role.HasMembers {
+		if err := c.Server.Revoke(ctx, r); err != nil {
+			return err
+		}
+	}
+	return c.Server.EnsureRole(ctx, r, spec)
+}
+
+// reasonRoleKept is the reason of the event for a role that could not be dropped.
+const reasonRoleKept event.Reason = "RoleKept"
+
+// Retains reports whether the object is being deleted and keeps its external resource. That needs
+// neither the provider config nor the server.
+func Retains(mg setup.Object) bool {
+	return meta.WasDeleted(mg) && specOf(mg).deletionPolicy != commonv1alpha1.DeletionDelete
+}
+
+// MustDrop reports whether a deleted object still has a role or database to drop. The callback held
+// returns them, or nil. If the deletion policy keeps them, MustDrop calls retain and returns false.
+func (c *Client) MustDrop(ctx context.Context, mg setup.Object,
+	held func() (*postgresql.Reservation, error), retain func(context.Context, postgresql.Reservation) error,
+) (bool, error) {
+	// While its composite is alive, Crossplane creates the object again, so nothing is dropped or retained.
+	alive, err := c.Owners.Alive(ctx, mg)
+	var r *postgresql.Reservation
+	if err == nil && !alive {
+		r, err = held()
+	}
+	if !Retains(mg) {
+		return r != nil, err
+	}
+	if r != nil {
+		_ = retain(ctx, *r) // Best effort: the external resource stays in any case.
+	}
+	return false, nil
+}
+
+// Held returns the reservation for the registry rows that the object holds, or nil if there are none.
+func (c *Client) Held(ctx context.Context, mg setup.Object) (*postgresql.Reservation, error) {
+	f, err := c.Server.Observe(ctx, c.Names)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range []*postgresql.RegistryRow{f.RoleRow, f.DatabaseRow} {
+		if c.Holds(mg, row) && row.State != postgresql.StateRetained {
+			return &postgresql.Reservation{Names: c.Names, Owner: row.Owner}, nil
+		}
+	}
+	return nil, nil
+}
+
+// Holds reports whether a registry row has the UID of the object as its holder. The owner in the
+// row is no proof: it may already be deleted, and users can forge owner references.
+func (c *Connector) Holds(mg setup.Object, row *postgresql.RegistryRow) bool {
+	return row != nil && row.Owner.ControlPlane == c.ControlPlane && row.Owner.Holder == string(mg.GetUID())
+}
+
+// Drop drops the roles of an object. It sends an event for a role that must stay.
+func (c *Client) Drop(ctx context.Context, mg setup.Object, r postgresql.Reservation) error {
+	for _, login := range r.Logins() {
+		kept, err := c.Server.DropRole(ctx, login)
+		switch {
+		case login.Role == r.Second && errors.Is(err, postgresql.ErrConflict): // It has another owner.
+		case err != nil:
+			return err
+		case kept != nil:
+			c.Recorder.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonRoleKept, Message: kept.String()})
+		}
+	}
+	return nil
+}
