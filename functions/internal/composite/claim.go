@@ -139,9 +139,10 @@ func subjectOfClaim(xr *structpb.Struct, m Meta, required map[string][]*structpb
 		// Anyone who can create a composite resource can refer to any claim.
 		return Subject{}, fmt.Errorf("claim: spec.resourceRef does not refer to this composite resource, %q", m.Name)
 	}
-	s := Subject{UID: c.UID, Labels: c.Labels, Composite: m.UID, claimGeneration: c.Generation, claim: statusOf(items[0]).ConditionedStatus,
-		claimPaused: c.Annotations[annotationPaused] == "true"}
+	s := Subject{UID: c.UID, Labels: c.Labels, Composite: m.UID}
 	s.Namespace, s.Name = c.Namespace, c.Name
+	s.claimGeneration, s.claimStatus = c.Generation, statusOf(items[0]).ConditionedStatus
+	s.claimPaused = c.Annotations[annotationPaused] == "true"
 	s.ClaimDiffers = !proto.Equal(OwnSpec(xr), OwnSpec(items[0]))
 	if !s.ClaimDiffers {
 		s.Generation = c.Generation

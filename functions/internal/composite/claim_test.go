@@ -205,7 +205,7 @@ func TestSubjectOfClaim(t *testing.T) {
 			if err != nil {
 				got.err = err.Error()
 			} else {
-				got.earlier = s.Previous(9)
+				got.earlier = s.ReportableGeneration(9)
 			}
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{})); diff != "" {
 				t.Errorf("%s\nSubjectOf(...): -want, +got:\n%s", tc.reason, diff)
@@ -282,8 +282,8 @@ func TestObservedGeneration(t *testing.T) {
 	}
 }
 
-// TestSettlePausedClaim verifies that Settle does not wait for the conditions of a paused claim.
-func TestSettlePausedClaim(t *testing.T) {
+// TestPausedClaim verifies that the status does not wait for the conditions of a paused claim.
+func TestPausedClaim(t *testing.T) {
 	condition := func(status string) []any {
 		return []any{map[string]any{"type": "DatabaseReady", "status": status, "reason": "Available", "lastTransitionTime": "2026-01-02T03:04:05Z"}}
 	}
@@ -299,8 +299,8 @@ func TestSettlePausedClaim(t *testing.T) {
 		c := &composite.Composition{
 			Conditions: []composite.Condition{{Type: "DatabaseReady", Status: "True", Reason: "Available"}}, Status: map[string]any{"phase": "Ready"},
 		}
-		if c.Settle(xr, s); c.Settled != want || (c.Status["phase"] == "Ready") != want {
-			t.Errorf("paused %s: settled: got %t and status %v, want %t", paused, c.Settled, c.Status, want)
+		if c.WriteConditionsFirst(xr, s); (c.Status["phase"] == "Ready") != want {
+			t.Errorf("paused %s: got status %v, want the new one: %t", paused, c.Status, want)
 		}
 	}
 }

@@ -35,17 +35,17 @@ type Composition struct {
 	// Warnings become events of the composite resource.
 	Warnings []Warning
 	// InProgress is true if nothing has failed, and the composite resource only waits for changes of
-	// its composed resources. See OmitProgress and ProgressTTL.
+	// its composed resources. See IsCreating and ProgressTTL.
 	InProgress bool
 	// Requirements are resources that Crossplane must fetch for the function.
 	Requirements map[string]*fnv1.ResourceSelector
-	// Settled is true if the composite resource already has the conditions, see Settle.
-	Settled bool
 	// MaxTTL replaces WaitingTTL if it is set.
 	MaxTTL time.Duration
 
 	// creating is true after ReportCreation.
 	creating bool
+	// statusPostponed is true if WriteConditionsFirst has kept the previous status.
+	statusPostponed bool
 }
 
 // A Warning is about a problem that does not affect Ready.

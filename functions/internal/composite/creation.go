@@ -1,6 +1,8 @@
 package composite
 
 import (
+	"time"
+
 	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 
@@ -9,30 +11,48 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 )
 
-// Each new composed resource increases the generation of the composite resource. Crossplane then
-// needs three writes to put that generation into its conditions, and reconciles after each. But it
-// leaves a condition alone that has no generation and is otherwise correct. So the first status has
-// Crossplane's conditions without a generation, and they get one when the creation ends.
+// This file keeps the conditions of a new composite resource constant, because each write of them
+// makes Crossplane reconcile again and apply all composed resources.
+//
+// Crossplane's own conditions (Responsive, Synced and Ready) contain the generation, which increases
+// with each new composed resource. So Crossplane would write them again in each step. But it does
+// not rewrite a condition that is correct and has no generation. A function uses that in two steps:
+//
+//  1. While IsCreating is true, ReportCreation sets these conditions without a generation.
+//  2. In all later calls, EndCreation adds the generation if it is missing.
 
 const (
 	typeResponsive  = "Responsive"
 	messageCreating = "The composed resources are being created. Details follow if a step fails or stalls."
+
+	// stalledAfter is the time without a change after which a creation counts as stalled. It is
+	// longer than a step of 1,000 new Tenants.
+	stalledAfter = 8 * time.Minute
 )
 
-// IsCreating reports whether a new composite resource has been making progress from the start.
+// IsCreating reports whether the composite resource is new, and no step has failed or stalled yet.
 func (c *Composition) IsCreating(in Input) bool {
-	stored := !createdAt(in.Composite).IsZero() // It is not in "crossplane render".
-	return stored && c.progresses(in) && (!HasCondition(in.Composite, string(xpv2.TypeReady)) || reportsCreation(in.Composite))
+	if createdAt(in.Composite).IsZero() {
+		return false // "crossplane render" sets no creation time, and its users want the details.
+	}
+	firstCall := !HasCondition(in.Composite, string(xpv2.TypeReady))
+	stalled := in.Now.Sub(lastChange(in)) >= stalledAfter
+	return c.InProgress && !stalled && (firstCall || hasCreationConditions(in.Composite))
 }
 
 // ReportCreation replaces all conditions with some that do not change during the creation.
 func (c *Composition) ReportCreation(xr *structpb.Struct) {
-	c.creating, c.Conditions = true, []Condition{Waiting(v1alpha1.TypeAvailable, messageCreating)}
-	c.omitEvents()
-	if reportsCreation(xr) {
-		return
+	c.creating = true
+	c.Conditions = []Condition{Waiting(v1alpha1.TypeAvailable, messageCreating)}
+	// Crossplane sends an event in each reconcile for each composed resource that is not ready. The
+	// composite resource stays not ready, because c.Ready is false.
+	for name, r := range c.Resources {
+		c.Resources[name] = Resource{Manifest: r.Manifest, Ready: true}
 	}
-	created := xr.GetFields()["metadata"].GetStructValue().GetFields()["creationTimestamp"].GetStringValue()
+	if hasCreationConditions(xr) {
+		return // Crossplane keeps existing conditions.
+	}
+	created := createdAt(xr).Format(time.RFC3339)
 	c.Status["conditions"] = []any{
 		map[string]any{"lastTransitionTime": created, "type": typeResponsive, "status": "True", "reason": "WatchCircuitClosed"},
 		map[string]any{"lastTransitionTime": created, "type": v1alpha1.TypeAvailable, "status": "False", "reason": "Waiting", "message": messageCreating},
@@ -41,24 +61,25 @@ func (c *Composition) ReportCreation(xr *structpb.Struct) {
 	}
 }
 
-// EndCreation adds the generation to the conditions of Crossplane, which then keeps it up to date.
+// EndCreation adds the generation to the conditions of ReportCreation, if the composite resource
+// still has them. From then on, Crossplane keeps it up to date.
 func (c *Composition) EndCreation(xr *structpb.Struct) {
-	if !reportsCreation(xr) {
+	if !hasCreationConditions(xr) {
 		return
 	}
 	var conditions []any
-	for _, value := range xr.GetFields()["status"].GetStructValue().GetFields()["conditions"].GetListValue().GetValues() {
+	for _, value := range field(xr, "status", "conditions").GetListValue().GetValues() {
 		condition := value.GetStructValue().AsMap()
 		if t := condition["type"]; t == typeResponsive || t == "Synced" || t == "Ready" {
-			condition["observedGeneration"] = generationOf(xr)
+			condition["observedGeneration"] = field(xr, "metadata", "generation").GetNumberValue()
 		}
 		conditions = append(conditions, condition)
 	}
 	c.Status["conditions"] = conditions
 }
 
-// reportsCreation reports whether the condition Ready is that of ReportCreation.
-func reportsCreation(xr *structpb.Struct) bool {
+// hasCreationConditions reports whether the condition Ready is the one that ReportCreation sets.
+func hasCreationConditions(xr *structpb.Struct) bool {
 	status := statusOf(xr)
 	ready := status.GetCondition(xpv2.TypeReady)
 	return ready.Status == corev1.ConditionFalse && ready.ObservedGeneration == 0

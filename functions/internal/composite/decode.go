@@ -13,6 +13,26 @@ import (
 	kjson "sigs.k8s.io/json"
 )
 
+// Pick returns an object with only the named fields.
+func Pick(s *structpb.Struct, fields ...string) *structpb.Struct {
+	out := &structpb.Struct{Fields: make(map[string]*structpb.Value, len(fields))}
+	for _, f := range fields {
+		if v, ok := s.GetFields()[f]; ok {
+			out.Fields[f] = v
+		}
+	}
+	return out
+}
+
+// field returns a nested field of an object, or nil if it does not exist.
+func field(s *structpb.Struct, path ...string) (v *structpb.Value) {
+	for _, name := range path {
+		v = s.GetFields()[name]
+		s = v.GetStructValue()
+	}
+	return v
+}
+
 // Decode converts a struct to a Go value. It ignores unknown fields.
 func Decode(s *structpb.Struct, into any) error {
 	b, err := json.Marshal(s.AsMap()) // Twice as fast as protojson.Marshal.

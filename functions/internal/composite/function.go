@@ -87,8 +87,10 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 	if rsp.Desired, err = c.AddTo(req.GetDesired()); err != nil {
 		return err
 	}
-	if !c.creating { // Ready was never True, and each new composed resource would cause a conflict.
-		lockStatus(in.Composite, rsp.GetDesired().GetComposite().GetResource())
+	// During the creation, Ready cannot go back. And each new composed resource changes the resource
+	// version before the status is written, so the write would fail.
+	if !c.creating {
+		requireResourceVersion(in.Composite, rsp.GetDesired().GetComposite().GetResource())
 	}
 	if len(c.Requirements) > 0 {
 		maps.Copy(c.Requirements, rsp.GetRequirements().GetResources()) // Keep the requirement for the claim.

@@ -37,7 +37,8 @@ func (m Meta) ControlledBy(uid types.UID) bool {
 }
 
 // A Subject is the object that a user has created: a namespaced composite resource, or the claim of
-// a cluster-scoped one. Names, paths and status.observedGeneration are derived from it.
+// a cluster-scoped one. Functions derive names, paths and status.observedGeneration from it, so that
+// the results are the same with and without claims.
 type Subject struct {
 	types.NamespacedName
 	UID    types.UID
@@ -45,14 +46,15 @@ type Subject struct {
 	// Generation is the subject's generation that matches the spec of the composite resource. It is
 	// 0 if ClaimDiffers.
 	Generation int64
-	// ClaimDiffers is true while the claim and the composite resource have different specs.
+	// ClaimDiffers is true until Crossplane has copied a change of the claim's spec to the composite
+	// resource. The function sees only the previous spec then.
 	ClaimDiffers bool
 	// Composite is the UID of the composite resource, which controls the composed resources.
 	Composite types.UID
 
+	// The other fields are zero without a claim.
 	claimGeneration int64
-	// claim has the conditions of the claim.
-	claim xpv2.ConditionedStatus
+	claimStatus     xpv2.ConditionedStatus
 	// claimPaused is true while Crossplane does not update the claim.
 	claimPaused bool
 }
@@ -72,9 +74,9 @@ func SubjectOf(xr *structpb.Struct, required map[string][]*structpb.Struct) (Sub
 	}, nil
 }
 
-// Previous returns an earlier observedGeneration if it can still be reported, else 0. The claim's
-// current generation cannot be reported while the composite resource has another spec.
-func (s Subject) Previous(observed int64) int64 {
+// ReportableGeneration returns the observedGeneration of an earlier call, or 0 if that would tell
+// users that the current spec of the claim was processed while ClaimDiffers.
+func (s Subject) ReportableGeneration(observed int64) int64 {
 	if s.ClaimDiffers && observed >= s.claimGeneration {
 		return 0
 	}
@@ -96,15 +98,4 @@ func metadataOf(xr *structpb.Struct) (Meta, error) {
 		return m, errors.New("metadata.uid: required")
 	}
 	return out.Metadata, nil
-}
-
-// Pick returns an object with only the named fields.
-func Pick(s *structpb.Struct, fields ...string) *structpb.Struct {
-	out := &structpb.Struct{Fields: make(map[string]*structpb.Value, len(fields))}
-	for _, f := range fields {
-		if v, ok := s.GetFields()[f]; ok {
-			out.Fields[f] = v
-		}
-	}
-	return out
 }

@@ -25,9 +25,6 @@ const (
 	// ReadyTTL is for composite resources that are ready.
 	ReadyTTL = 15 * time.Minute
 
-	// stalledAfter is the time without a change after which a creation counts as stalled. It is
-	// longer than a step of 1,000 new Tenants.
-	stalledAfter = 8 * time.Minute
 	// backoff is the ratio of the time since the last change to the TTL.
 	backoff = 6
 )
@@ -36,18 +33,21 @@ const (
 // are expensive for the API server and a composite resource can wait for an administrator for days.
 func (c *Composition) ttl(in Input, now time.Time) time.Duration {
 	status, changed := statusOf(in.Composite), lastChange(in)
-	throttled := status.GetCondition(typeResponsive).Status == corev1.ConditionFalse // Crossplane drops events.
+	// Crossplane drops the events of a composite resource while Responsive is False.
+	throttled := status.GetCondition(typeResponsive).Status == corev1.ConditionFalse
+	synced := status.GetCondition("Synced").Status == corev1.ConditionTrue
 	switch {
-	case c.InProgress && !throttled && status.GetCondition("Synced").Status == corev1.ConditionTrue:
+	case c.InProgress && !throttled && synced:
 		return ProgressTTL
-	case throttled || !c.Settled:
+	case throttled || c.statusPostponed:
 		return MinTTL
 	case c.Ready:
 		return ReadyTTL
 	case changed.IsZero():
 		return MinTTL
 	}
-	return min(max(now.Sub(changed)/backoff, MinTTL), cmp.Or(c.MaxTTL, WaitingTTL))
+	limit := cmp.Or(c.MaxTTL, WaitingTTL)
+	return min(max(now.Sub(changed)/backoff, MinTTL), limit)
 }
 
 // lastChange returns when a condition last changed or a resource was last created.
@@ -63,7 +63,7 @@ func lastChange(in Input) time.Time {
 }
 
 func createdAt(o *structpb.Struct) time.Time {
-	return Time(o.GetFields()["metadata"].GetStructValue().GetFields()["creationTimestamp"].GetStringValue())
+	return Time(field(o, "metadata", "creationTimestamp").GetStringValue())
 }
 
 // Time parses a timestamp of an object. It returns the zero time if there is none.

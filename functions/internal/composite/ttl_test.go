@@ -18,7 +18,7 @@ func TestTTL(t *testing.T) {
 	cases := map[string]struct {
 		reason     string
 		ready      bool
-		unsettled  bool
+		postponed  bool
 		made       time.Duration
 		conditions []any
 		child      time.Duration // Age of a composed resource, 0 for none.
@@ -34,7 +34,7 @@ func TestTTL(t *testing.T) {
 			want: 100 * time.Second, limit: 15 * time.Minute},
 		"Stuck":     {reason: "Nothing has changed for days.", made: 72 * time.Hour, conditions: []any{condition("A", "False", 48*time.Hour)}, want: time.Minute},
 		"Ready":     {reason: "It is ready.", ready: true, made: time.Minute, want: 15 * time.Minute},
-		"Unsettled": {reason: "The status must be written next.", ready: true, unsettled: true, made: 72 * time.Hour, want: 5 * time.Second},
+		"Postponed": {reason: "The status must be written next.", ready: true, postponed: true, made: 72 * time.Hour, want: 5 * time.Second},
 		"Paused": {reason: "Crossplane drops events.", made: 72 * time.Hour, conditions: []any{condition("Responsive", "False", time.Hour)},
 			want: 5 * time.Second},
 		"Future": {reason: "The clocks differ.", made: -time.Hour, want: 5 * time.Second},
@@ -51,12 +51,12 @@ func TestTTL(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got := (&Composition{Ready: tc.ready, Settled: !tc.unsettled, MaxTTL: tc.limit}).ttl(Input{Composite: xr, Observed: observed}, now); got != tc.want {
+			if got := (&Composition{Ready: tc.ready, statusPostponed: tc.postponed, MaxTTL: tc.limit}).ttl(Input{Composite: xr, Observed: observed}, now); got != tc.want {
 				t.Errorf("\n%s\nwant %s, got %s", tc.reason, tc.want, got)
 			}
 		})
 	}
-	if got := (&Composition{Settled: true}).ttl(Input{Composite: &structpb.Struct{}}, now); got != MinTTL {
+	if got := (&Composition{}).ttl(Input{Composite: &structpb.Struct{}}, now); got != MinTTL {
 		t.Errorf("without timestamps: want %s, got %s", MinTTL, got)
 	}
 }

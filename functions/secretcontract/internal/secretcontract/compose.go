@@ -84,7 +84,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	}
 	out.Conditions = append(out.Conditions, provisioned)
 	out.InProgress = c.Conditions.None() || provisioned.Reason == v1alpha1.ReasonWaiting
-	out.Settle(in.Composite, b.Subject)
+	out.WriteConditionsFirst(in.Composite, b.Subject)
 	return out, nil
 }
 
@@ -99,7 +99,7 @@ func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *ch
 	forProvider := composite.Pick(spec, copiedFields...).AsMap()
 	forProvider["contractGeneration"] = b.Subject.Generation
 	if b.Subject.ClaimDiffers {
-		forProvider["contractGeneration"] = b.Subject.Previous(c.Spec.ForProvider.ContractGeneration)
+		forProvider["contractGeneration"] = b.Subject.ReportableGeneration(c.Spec.ForProvider.ContractGeneration)
 	}
 	if p != nil {
 		// The contract is satisfied only if its own ExternalSecret delivers the Secret.

@@ -14,12 +14,13 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
 )
 
-// report returns the composed resources with the status and the conditions of the Tenant.
+// report returns the composed resources with the status and the conditions of the Tenant. The
+// argument is the condition LoginsReady.
 func (t *tenant) report(logins composite.Condition) (*composite.Composition, error) {
 	xr, conditions := t.in.Composite, t.conditions()
 	cause := t.cause(conditions)
 	status := t.status(t.phase(cause))
-	// Crossplane keeps a condition that is missing in the response.
+	// Crossplane never removes a condition, so it must stay correct after the last login is removed.
 	if len(t.logins) > 0 || composite.HasCondition(xr, v1alpha1.TypeLoginsReady) {
 		conditions = append(conditions, logins)
 	}
@@ -28,17 +29,11 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 		status.Phase, cause = v1alpha1.PhaseCredentialProjected, logins
 	}
 	ready := status.Phase == v1alpha1.PhaseReady
-	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(status)
-	if err != nil {
-		return nil, fmt.Errorf("cannot render status: %w", err)
-	}
-	// Set it in the map, because omitempty would drop 0. Zero marks the status as outdated.
-	fields["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, ready)
 	out := &composite.Composition{
 		Resources:    t.Resources,
-		Status:       fields,
 		Conditions:   append(conditions, composite.Availability(ready, cause)),
 		Ready:        ready,
+		InProgress:   !ready && t.isNew() && !slices.ContainsFunc(conditions, failed),
 		Requirements: t.requirements,
 	}
 	for _, p := range status.PreviousLogins() {
@@ -46,44 +41,55 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 			out.Warnings = append(out.Warnings, composite.Warning{Reason: "PreviousLoginInUse", Message: p.Summary()})
 		}
 	}
-	out.InProgress = !ready && t.isNew() && !slices.ContainsFunc(conditions, failed)
-	if out.IsCreating(t.in) {
-		out.Status = t.creationStatus(fields)
-		out.ReportCreation(xr)
-	} else {
-		out.Settle(xr, t.Subject)
-		out.OmitProgress(t.in)
-		if ready && composite.ReportsNotReady(xr) {
-			out.Status = fields // Clients that wait for Ready read the status next.
-		}
-		out.EndCreation(xr)
-	}
-	// Settle can keep the previous status, but an outdated Retain would hide a risk of data loss.
-	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
-		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
+	if err := t.setStatus(out, status); err != nil {
+		return nil, fmt.Errorf("cannot render status: %w", err)
 	}
 	return out, nil
 }
 
-// creationStatus returns the status during the creation. It changes only once, when the provider has
-// finished and External Secrets is next.
-func (t *tenant) creationStatus(current map[string]any) map[string]any {
-	previous := composite.PreviousStatus(t.in.Composite, t.Subject)
-	_, delivers := t.Resources[delivery.ResourceExternalSecret]
-	switch {
-	case previous["phase"] == nil:
-		return current
-	case previous["phase"] == string(v1alpha1.PhasePlanned) && delivers:
-		current["phase"] = string(v1alpha1.PhaseExternalSecretCreated) // Crossplane creates it before it writes the status.
-		return current
+// setStatus adds the status to the composition. It shows less during the creation, and keeps the
+// previous status while the conditions change.
+func (t *tenant) setStatus(out *composite.Composition, status *v1alpha1.TenantStatus) (err error) {
+	xr := t.in.Composite
+	if out.IsCreating(t.in) {
+		if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(t.creationStatus(status)); err == nil {
+			out.ReportCreation(xr)
+		}
+		return err
 	}
-	return previous
+
+	if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(status); err != nil {
+		return err
+	}
+	// The struct would omit 0, which marks the status as outdated.
+	out.Status["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, out.Ready)
+	// Clients that wait for Ready read the status next, so the status comes first in that case.
+	if becomesReady := out.Ready && composite.ReportsNotReady(xr); !becomesReady {
+		out.WriteConditionsFirst(xr, t.Subject)
+	}
+	out.EndCreation(xr)
+	// A previous status with Retain would hide a risk of data loss.
+	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
+		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
+	}
+	return nil
 }
 
-// isNew reports whether a Secret of the Tenant was never delivered and verified.
+// creationStatus reduces the status to fields that change only once during the creation: when the
+// provider has finished and External Secrets is next.
+func (t *tenant) creationStatus(s *v1alpha1.TenantStatus) *v1alpha1.TenantStatus {
+	out := &v1alpha1.TenantStatus{Phase: v1alpha1.PhasePlanned, Database: s.Database, Owner: s.Owner, SecretRef: s.SecretRef, DeletionPolicy: s.DeletionPolicy}
+	if _, composed := t.Resources[delivery.ResourceExternalSecret]; composed {
+		out.Phase = v1alpha1.PhaseExternalSecretCreated // Crossplane creates it before it writes the status.
+	}
+	return out
+}
+
+// isNew reports whether the Tenant has a Secret that was never delivered and verified.
 func (t *tenant) isNew() bool {
-	newLogin := func(l *additionalLogin) bool { return l.observed.LoginVerifiedTime == nil && !l.expired() }
-	return !t.credential.Written() || t.database.Status.AtProvider.LoginVerifiedTime == nil || slices.ContainsFunc(t.logins, newLogin)
+	ownerIsNew := !t.credential.Written() || t.database.Status.AtProvider.LoginVerifiedTime == nil
+	loginIsNew := func(l *additionalLogin) bool { return l.observed.LoginVerifiedTime == nil && !l.expired() }
+	return ownerIsNew || slices.ContainsFunc(t.logins, loginIsNew)
 }
 
 func failed(c composite.Condition) bool { return c.Status != corev1.ConditionTrue && !inProgress(c) }

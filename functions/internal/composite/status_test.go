@@ -10,7 +10,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-func TestSettle(t *testing.T) {
+func TestWriteConditionsFirst(t *testing.T) {
 	said := func(conditionType, status, reason, message string) any {
 		return map[string]any{"type": conditionType, "status": status, "reason": reason, "message": message, "lastTransitionTime": "2026-01-02T03:04:05Z"}
 	}
@@ -51,9 +51,9 @@ func TestSettle(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &Composition{Conditions: desired, Status: map[string]any{"observedGeneration": 2.0}}
-		if c.Settle(xr, subject.Subject); c.Settled || c.Status["observedGeneration"] != subject.want {
-			t.Errorf("\n%s\nwith a claim: want generation %v and not settled, got %v, settled: %t", subject.reason, subject.want, c.Status["observedGeneration"],
-				c.Settled)
+		if c.WriteConditionsFirst(xr, subject.Subject); !c.statusPostponed || c.Status["observedGeneration"] != subject.want {
+			t.Errorf("\n%s\nwith a claim: want generation %v and postponed, got %v, postponed: %t", subject.reason, subject.want, c.Status["observedGeneration"],
+				c.statusPostponed)
 		}
 	}
 	for name, tc := range cases {
@@ -65,12 +65,12 @@ func TestSettle(t *testing.T) {
 				t.Fatal(err)
 			}
 			c := &Composition{Conditions: desired, Status: map[string]any{"phase": "Ready", "observedGeneration": 2.0}}
-			c.Settle(xr, Subject{claim: xpv2.ConditionedStatus{Conditions: tc.claim}})
+			c.WriteConditionsFirst(xr, Subject{claimStatus: xpv2.ConditionedStatus{Conditions: tc.claim}})
 			if diff := cmp.Diff(tc.want, c.Status); diff != "" {
 				t.Errorf("\n%s\nstatus: -want, +got:\n%s", tc.reason, diff)
 			}
-			if want := tc.want["phase"] == "Ready"; c.Settled != want {
-				t.Errorf("\n%s\nsettled: got %t, want %t", tc.reason, c.Settled, want)
+			if want := tc.want["phase"] != "Ready"; c.statusPostponed != want {
+				t.Errorf("\n%s\npostponed: got %t, want %t", tc.reason, c.statusPostponed, want)
 			}
 		})
 	}
