@@ -112,13 +112,13 @@ type Credential struct {
 	// recognises its result after an interruption.
 	CreatingAccount bool
 	DeletingAccount bool
-	// CreatingKey is true while a new API key is being created. Keys with an ID greater than
-	// LastKeyID result from interrupted attempts and must be revoked.
-	CreatingKey bool
-	LastKeyID   int64
-	// FailedAttempt is set if the server already has users, but the provider has no valid API key.
-	// It is the version of the Secret with the administrator's key, which is not tried again.
-	FailedAttempt string
+	// MayHaveStrayKeys is set before an API key is requested, because a lost response leaves a key
+	// with an unknown ID. Such keys have an ID greater than LastKeyID and must be revoked.
+	MayHaveStrayKeys bool
+	LastKeyID        int64
+	// RejectedKeyVersion is set if the server already has users, but the provider has no valid API
+	// key. It is the version of the Secret with the administrator's key, which is not tried again.
+	RejectedKeyVersion string
 
 	// version of the Secret, or empty if the credential is not stored yet.
 	version string

@@ -38,8 +38,8 @@ func full(o Owner) *Credential {
 	c.PendingTeamName, c.TeamID, c.TeamName, c.TeamNameOnServer = "next", 7, "Platform", "platform"
 	c.ServiceAccountID, c.KeyID, c.Trigger, c.Token, c.AdminToken = 8, 9, "2026", "token", "admin"
 	c.Config = Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"}
-	c.CreatingKey, c.LastKeyID, c.Incarnation = true, 11, "made"
-	c.AccountExisted, c.RetiredKeyID, c.FailedAttempt = true, 10, "lost"
+	c.MayHaveStrayKeys, c.LastKeyID, c.Incarnation = true, 11, "made"
+	c.AccountExisted, c.RetiredKeyID, c.RejectedKeyVersion = true, 10, "lost"
 	c.CreatingAccount, c.DeletingAccount = true, true
 	return c
 }

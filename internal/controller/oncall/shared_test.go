@@ -166,7 +166,7 @@ func TestRotationAfterInterruption(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.CreatingKey = true
+	c.MayHaveStrayKeys = true
 	if err := w.Options.Credentials.Save(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}

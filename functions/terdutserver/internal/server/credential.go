@@ -46,11 +46,11 @@ func (c credential) missing() bool { return c.checked && c.exists.Status == core
 
 // composeCredential composes the SecretCheck of the database's Secret.
 func (s *server) composeCredential() error {
-	o := s.observed[resourceCredential]
+	o := s.observed[resourceCredential] // It is nil if the SecretCheck does not exist yet.
 	ref := s.password()
 	if ref == nil && o != nil && !s.database.ready {
-		// Neither the database nor a Deployment names the Secret now. Take the name from the existing
-		// SecretCheck, which Crossplane would otherwise delete.
+		// The name of the Secret is unknown until the database is ready again. Take it from the
+		// existing SecretCheck, which Crossplane would otherwise delete.
 		check := &composite.Object[secretsv1alpha1.SecretCheckSpec, struct{}]{}
 		if err := composite.Decode(composite.Pick(o.manifest, "spec"), check); err != nil {
 			return fmt.Errorf("observed resource %q: %w", resourceCredential, err)
@@ -70,8 +70,8 @@ func (s *server) composeCredential() error {
 			"secretRef": map[string]any{"name": ref.Name}, "requiredKeys": []any{map[string]any{"name": ref.Key, "nonEmpty": false}},
 		}},
 	}, s.database.ready && s.namesFree(), alwaysReady)
-	if !s.applied[resourceCredential] {
-		return nil
+	if o == nil || !s.applied[resourceCredential] {
+		return nil // Only an existing SecretCheck with the desired spec has a result for this Secret.
 	}
 	s.credential.exists, s.credential.checked = o.conditions().Get(secretsv1alpha1.TypeSecretExists)
 	seen := o.Status.AtProvider.ObservedSecret
@@ -84,7 +84,8 @@ func (s *server) composeCredential() error {
 	return nil
 }
 
-// password returns the Secret key that replicas read the database password from, or nil.
+// password returns the Secret key that replicas read the database password from, or nil. The spec
+// overrides s.connection, which is from the database or, while that is not ready, the Deployment.
 func (s *server) password() *commonv1alpha1.LocalSecretKeySelector {
 	for _, v := range s.spec.Env {
 		if v.Name == envPassword {
@@ -131,10 +132,12 @@ const messageCredential = "Waiting until all replicas run with the current crede
 func (s *server) credentialCondition() composite.Condition {
 	const ct = v1alpha1.TypeDatabaseCredentialCurrent
 	c := s.credential
+	noSecret := c.secret == ""
+	unreadable := c.version == ""
 	switch {
-	case c.secret == "" && s.removed(resourceCredential):
+	case noSecret && s.removed(resourceCredential): // Crossplane still has to delete the SecretCheck.
 		return composite.Waiting(ct, messageRemoving)
-	case c.secret == "" && s.database.ready:
+	case noSecret && s.database.ready:
 		return composite.Condition{
 			Type: ct, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNoCredential, Message: "The server logs in to the database without a Secret.",
 		}
@@ -142,7 +145,7 @@ func (s *server) credentialCondition() composite.Condition {
 		return composite.Waiting(ct, messageCredential)
 	case c.missing():
 		return composite.False(ct, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
-	case c.version == "":
+	case unreadable:
 		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: string(c.exists.Reason), Message: c.exists.Message}
 	case !s.applied[resourceDeployment] || !s.deployment.rolledOut() || c.changedSince(s.deployment):
 		return composite.Waiting(ct, messageCredential)

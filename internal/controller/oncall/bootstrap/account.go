@@ -117,7 +117,7 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 	cred, p := e.cred, mg.Spec.ForProvider
 	key, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
 	if terdut.IsForbidden(err) { // The server has users. Do not try again until the spec has another key.
-		cred.FailedAttempt = adminKeyVersion
+		cred.RejectedKeyVersion = adminKeyVersion
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
@@ -128,7 +128,7 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 	}
 	// The server is new, so the stored account and its keys belong to a previous server.
 	cred.Server, cred.AdminToken = string(uuid.NewUUID()), key
-	cred.AccountExisted, cred.CreatingAccount, cred.CreatingKey, cred.FailedAttempt = false, false, false, ""
+	cred.AccountExisted, cred.CreatingAccount, cred.MayHaveStrayKeys, cred.RejectedKeyVersion = false, false, false, ""
 	cred.ClearAccount()
 	if err := e.store.SaveWithRetry(ctx, cred); err != nil {
 		return err
@@ -158,7 +158,7 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 		cred.ClearAccount()
 		cred.ServiceAccountID = a.ID
 		cred.AccountExisted = !cred.CreatingAccount && !createdFirstUser
-		cred.CreatingKey = cred.CreatingAccount // An interrupted create has left a key to revoke.
+		cred.MayHaveStrayKeys = cred.CreatingAccount // An interrupted create has left a key to revoke.
 	}
 	return e.createKey(ctx, mg, cl)
 }
@@ -169,7 +169,7 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 	cred, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
 	firstAttempt := !cred.CreatingAccount
 	if firstAttempt {
-		cred.CreatingAccount, cred.CreatingKey, cred.LastKeyID = true, true, 0
+		cred.CreatingAccount, cred.MayHaveStrayKeys, cred.LastKeyID = true, true, 0
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
@@ -178,14 +178,14 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 	if err != nil {
 		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so an account that appears later has another owner.
-			cred.CreatingAccount, cred.CreatingKey = false, false
+			cred.CreatingAccount, cred.MayHaveStrayKeys = false, false
 			err = errors.Join(err, e.store.Save(ctx, cred))
 		}
 		return err
 	}
 	cred.AccountExisted = false
 	if firstAttempt && !n.OtherKey {
-		cred.CreatingKey = false // The account has no other key to revoke.
+		cred.MayHaveStrayKeys = false // The account has no other key to revoke.
 	}
 	if err := e.storeKey(ctx, mg, n.ID, n.Key); err != nil {
 		return err

@@ -56,8 +56,8 @@ func (e *external) delete(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 		return e.retain(ctx, mg)
 	}
 	err := e.removeAccount(ctx, mg)
-	unreachable := terdut.IsUnreachable(err) || terdut.IsUnauthorized(err)
-	if !unreachable {
+	serverUnusable := terdut.IsUnreachable(err) || terdut.IsUnauthorized(err)
+	if !serverUnusable {
 		e.outages.Reset(e.cred.Endpoint)
 	} else if e.outages.GracePeriodExpired(e.cred.Endpoint) {
 		e.Orphaned(mg, err)
@@ -95,13 +95,8 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if err := e.store.Save(ctx, cred); err != nil {
 		return err
 	}
-	if state == exclusive {
-		err = cl.DeleteServiceAccount(ctx, cred.ServiceAccountID)
-	}
-	if state == shared || terdut.IsUnsupported(err) {
-		err = e.revokeOwnKeys(ctx, cl, keys)
-	}
-	if err != nil && !isKeyRefused(err) {
+	// A request can fail because its key is already revoked or deleted. The next read decides.
+	if err := e.deleteAccountOrKeys(ctx, cl, state, keys); err != nil && !isKeyRefused(err) {
 		return err
 	}
 	if state, _, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
@@ -114,12 +109,13 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, keyList, error) {
 	cred := e.cred
 	if cred.ServiceAccountID == 0 {
-		// The create was interrupted before the id was stored.
+		// The id was never stored. The account is this object's only if it has sent a create.
 		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 		if a == nil {
 			return removed, keyList{}, err
 		}
-		cred.ServiceAccountID, cred.AccountExisted = a.ID, !cred.CreatingAccount
+		cred.ServiceAccountID = a.ID
+		cred.AccountExisted = !cred.CreatingAccount
 	}
 	list, err := e.listKeys(ctx, cl)
 	ownKeyRevoked := terdut.IsUnauthorized(err) && cred.DeletingAccount
@@ -133,16 +129,24 @@ func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap,
 	if !cred.AccountExisted && !mayHaveOtherKeys {
 		return exclusive, list, nil
 	}
-	if cred.Complete() || len(e.unusedKeys(list)) > 0 {
+	// Own keys are the current one, and unused ones from rotations and interrupted attempts.
+	hasOwnKeys := cred.Token != "" || len(e.unusedKeys(list)) > 0
+	if hasOwnKeys {
 		return shared, list, nil
 	}
 	return removed, list, nil
 }
 
-// revokeOwnKeys revokes the keys of this object: the current key last, because the requests use it.
-func (e *external) revokeOwnKeys(ctx context.Context, cl *terdut.Client, list keyList) error {
+// deleteAccountOrKeys deletes an exclusive account. If the account is shared, or the server cannot
+// delete accounts, it revokes the keys of this object instead.
+func (e *external) deleteAccountOrKeys(ctx context.Context, cl *terdut.Client, state accountState, list keyList) error {
+	if state == exclusive {
+		if err := cl.DeleteServiceAccount(ctx, e.cred.ServiceAccountID); !terdut.IsUnsupported(err) {
+			return err
+		}
+	}
 	ids := e.unusedKeys(list)
-	if e.cred.Complete() {
+	if e.cred.Token != "" { // The current key is last, because the requests use it.
 		ids = append(ids, e.cred.KeyID)
 	}
 	for _, id := range ids {

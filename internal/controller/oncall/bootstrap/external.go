@@ -78,8 +78,8 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	}
 	e.keys = keys
 	specChanged := c.Trigger != trigger(mg) || c.CABundle != e.caBundle
-	revocationPending := c.RetiredKeyID != 0 || (c.CreatingKey && !keys.unsupported)
-	recovered := c.FailedAttempt != "" // The key works again, so Update clears the failure.
+	revocationPending := c.RetiredKeyID != 0 || (c.MayHaveStrayKeys && !keys.unsupported)
+	recovered := c.RejectedKeyVersion != "" // The stored key was refused and works again. Update clears this.
 	if specChanged || revocationPending || recovered {
 		return report.Outdated, nil
 	}
@@ -99,21 +99,28 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 // isKeyRefused reports whether the server does not know a key or its account.
 func isKeyRefused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
-// checkStateLost returns errStateLost if the last attempt to get a key failed because the server
-// already has users. It returns nil if another attempt can succeed: the administrator's key in the
-// spec has changed, or the credential of a deleted Bootstrap has appeared.
+// checkStateLost returns errStateLost if another attempt to get a key is pointless, and otherwise
+// nil. An attempt fails if the server already has users and accepts no administrator's key. It then
+// stores the version of the key that it tried (see adminKey) as RejectedKeyVersion.
 func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
-	if c.FailedAttempt == "" || c.AdminToken != "" {
-		return nil
+	if c.RejectedKeyVersion == "" || c.AdminToken != "" {
+		return nil // No attempt has failed, or the stored key of the server's first user can be tried.
 	}
 	_, keyVersion, err := e.adminKey(ctx, mg)
-	if err != nil || keyVersion != c.FailedAttempt {
+	if err != nil {
 		return err
 	}
-	if !c.Complete() {
-		if retained, err := e.store.Predecessor(ctx, c); err != nil || retained != nil {
+	if keyVersion != c.RejectedKeyVersion {
+		return nil // The spec has another administrator's key to try.
+	}
+	if !c.Complete() { // A credential without a key can take over that of a deleted Bootstrap.
+		retained, err := e.store.Predecessor(ctx, c)
+		if err != nil {
 			return err
+		}
+		if retained != nil {
+			return nil
 		}
 	}
 	return errStateLost
@@ -122,7 +129,7 @@ func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) e
 var errStateLost = report.Stopped(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
 	"set spec.forProvider.adminKeySecretRef to a Secret of this namespace with an administrator's API key")
 
-// noAdminKey is the key version if there is no administrator's key.
+// noAdminKey is the key version if there is no administrator's key. Versions are only compared.
 const noAdminKey = "without an administrator's key"
 
 // adminKey returns the administrator's key from the Secret in the spec, or an empty key. The

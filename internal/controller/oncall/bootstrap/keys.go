@@ -14,7 +14,7 @@ import (
 //
 // The credential (e.cred) is the Secret that identifies them. KeyID is the current key, and
 // RetiredKeyID the previous one. An interrupted attempt can leave a key whose id was never stored.
-// The server numbers keys in order, so while CreatingKey is set, ids above LastKeyID are such keys.
+// The server numbers keys in order, so with MayHaveStrayKeys, ids above LastKeyID are such keys.
 
 // A keyList has the keys of the account on the server.
 type keyList struct {
@@ -46,7 +46,7 @@ func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed 
 		if err := e.revokeUnusedKeys(ctx, mg, observed); err != nil {
 			return err
 		}
-		e.cred.CreatingKey = false
+		e.cred.MayHaveStrayKeys = false
 	}
 	if err := e.createKey(ctx, mg, e.server.WithToken(e.cred.Token)); err != nil {
 		return err
@@ -68,7 +68,7 @@ func (e *external) ownsKey(id int64) bool {
 	// The attempts began after LastKeyID, and ended when a new key was stored.
 	newKeyStored := cred.KeyID > cred.LastKeyID
 	duringAttempts := id > cred.LastKeyID && (!newKeyStored || id < cred.KeyID)
-	return cred.CreatingKey && duringAttempts
+	return cred.MayHaveStrayKeys && duringAttempts
 }
 
 // unusedKeys returns the keys that this object has created and does not use.
@@ -98,7 +98,7 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 			return err
 		}
 	}
-	firstAttempt := !cred.CreatingKey
+	firstAttempt := !cred.MayHaveStrayKeys
 	if firstAttempt {
 		list, err := e.listKeys(ctx, cl)
 		if err != nil {
@@ -106,7 +106,7 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 		}
 		// If the server cannot list keys, those of interrupted attempts remain. No client has ever
 		// received them.
-		cred.CreatingKey, cred.LastKeyID = !list.unsupported, 0
+		cred.MayHaveStrayKeys, cred.LastKeyID = !list.unsupported, 0
 		for _, k := range list.keys {
 			cred.LastKeyID = max(cred.LastKeyID, k.ID)
 		}
@@ -118,13 +118,13 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 	if err != nil {
 		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so a key that appears later has another owner.
-			cred.CreatingKey = false
+			cred.MayHaveStrayKeys = false
 			err = errors.Join(err, e.store.Save(ctx, cred))
 		}
 		return err
 	}
 	if firstAttempt {
-		cred.CreatingKey = false // No attempt has left a key to revoke.
+		cred.MayHaveStrayKeys = false // No attempt has left a key to revoke.
 	}
 	if err := e.storeKey(ctx, mg, cred.ServiceAccountID, *k); err != nil {
 		return err
@@ -138,7 +138,7 @@ func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account
 	cred := e.cred
 	cred.SetKey(account, k, trigger(mg))
 	cred.CABundle = e.caBundle
-	cred.AdminToken, cred.FailedAttempt, cred.CreatingAccount = "", "", false
+	cred.AdminToken, cred.RejectedKeyVersion, cred.CreatingAccount = "", "", false
 	return e.store.SaveWithRetry(ctx, cred)
 }
 
@@ -158,15 +158,15 @@ func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap,
 	}
 	previous := *cred
 	if list.unsupported {
-		// CreatingKey stays set, in case a later version of the server can list keys.
+		// MayHaveStrayKeys stays set, in case a later version of the server can list keys.
 		if err := cred.ForgetRetiredKey(ctx, cl); err != nil {
 			return err
 		}
 	} else if list.has(cred.KeyID) && len(unused) == 0 {
 		cred.RetiredKeyID, cred.RetiredToken = 0, ""
-		cred.CreatingKey, cred.LastKeyID = false, 0
+		cred.MayHaveStrayKeys, cred.LastKeyID = false, 0
 	}
-	cred.FailedAttempt, cred.CABundle = "", e.caBundle
+	cred.RejectedKeyVersion, cred.CABundle = "", e.caBundle
 	if previous == *cred {
 		return nil
 	}

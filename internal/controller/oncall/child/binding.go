@@ -112,3 +112,8 @@ func saveBinding(ctx context.Context, kube client.Client, mg setup.Object, b *bi
 	mg.SetResourceVersion(patched.GetResourceVersion())
 	return nil
 }
+
+// clearBinding removes the binding and the external name.
+func clearBinding(ctx context.Context, kube client.Client, mg setup.Object) error {
+	return saveBinding(ctx, kube, mg, nil, "")
+}

@@ -48,10 +48,10 @@ type plan struct {
 	create bool
 	// update the item.
 	update bool
-	// save the binding and the external name.
-	save bool
-	// forget deletes the object's item, and removes the binding and the external name.
-	forget bool
+	// saveBinding is true if the binding or the external name is outdated.
+	saveBinding bool
+	// unbind removes the binding and the external name. If own is set, that item is deleted first.
+	unbind bool
 }
 
 func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
@@ -87,7 +87,7 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 		if owningSibling >= 0 {
 			own = nil
 		}
-		return plan{own: own, forget: !meta.WasDeleted(mg)}, nil
+		return plan{own: own, unbind: !meta.WasDeleted(mg)}, nil
 	}
 	olderSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older })
 	switch {
@@ -120,7 +120,7 @@ func (e *external[T]) planChanges(mg T, f facts, ref identity.Reference, own *It
 		if err != nil && !ref.TrustID {
 			// The team was recreated, so the external name is stale. Remove it first. The next
 			// reconcile reports the conflict, and a user can adopt the item by setting its id.
-			return plan{forget: true}, nil
+			return plan{unbind: true}, nil
 		}
 		if err != nil {
 			return plan{}, err
@@ -129,7 +129,7 @@ func (e *external[T]) planChanges(mg T, f facts, ref identity.Reference, own *It
 	}
 	b := bindingOf(mg)
 	p.update = !b.upToDate(p.want, *own)
-	p.save = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
+	p.saveBinding = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
 	return p, nil
 }
 

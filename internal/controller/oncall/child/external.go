@@ -31,15 +31,14 @@ type external[T setup.Object] struct {
 
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
 	if w := e.waitErr; w != nil {
-		itemMayExist := created(mg) && !w.teamMissing
-		if !meta.WasDeleted(mg) || itemMayExist {
-			return e.Wait(mg, v1alpha1.ReasonWaitingForTeam, w.message), nil
+		if meta.WasDeleted(mg) && !created(mg) {
+			return report.Absent, nil // It has no item to delete.
 		}
-		if created(mg) {
-			// The team was deleted with everything in it, or orphaned.
-			e.Orphaned(mg, w)
+		if meta.WasDeleted(mg) && w.teamMissing {
+			e.Orphaned(mg, w) // The team was deleted with everything in it, or orphaned.
+			return report.Absent, nil
 		}
-		return report.Absent, nil
+		return e.Wait(mg, v1alpha1.ReasonWaitingForTeam, w.message), nil
 	}
 	f, err := e.gather(ctx, mg)
 	if err != nil {
@@ -55,7 +54,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	switch {
 	case meta.WasDeleted(mg):
 		return managed.ExternalObservation{ResourceExists: p.own != nil, ResourceUpToDate: true}, nil
-	case p.forget:
+	case p.unbind: // Update removes a binding to a previous team.
 		return report.Outdated, nil
 	case p.create:
 		e.Creating(mg)
@@ -66,7 +65,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		return report.Outdated, nil
 	}
 	e.Available(mg, v1alpha1.ReasonInSync, "")
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !p.save}, nil
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !p.saveBinding}, nil
 }
 
 // observeOnly reports the item whose id is the external name.
@@ -115,7 +114,7 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 	// An interrupted attempt has left this binding without an external name.
 	isRetry := meta.GetExternalName(mg) == "" && reflect.DeepEqual(b, bindingOf(mg))
 	if !isRetry {
-		if err := saveBinding(ctx, e.Kube, mg, b, ""); err != nil {
+		if err := saveBinding(ctx, e.Kube, mg, b, ""); err != nil { // There is no id for the external name yet.
 			return err
 		}
 	}
@@ -124,7 +123,7 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 		if !isRetry && i.ID == 0 && !terdut.IsUncertain(err) {
 			// The server did not create it, so an item that appears later has another owner. If the
 			// binding cannot be removed, the object takes such an item over.
-			_ = saveBinding(ctx, e.Kube, mg, nil, "")
+			_ = clearBinding(ctx, e.Kube, mg)
 		}
 		return err
 	}
@@ -142,11 +141,13 @@ func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate,
 
 func (e *external[T]) update(ctx context.Context, mg T) error {
 	p := e.plan
-	if p.forget { // The next reconcile starts as for a new object.
+	if p.unbind {
+		// The object has moved to another Team, or its team was recreated. Delete its item in the
+		// previous team, if there is one. The next reconcile starts as for a new object.
 		if err := e.delete(ctx, p.own); err != nil {
 			return err
 		}
-		return saveBinding(ctx, e.Kube, mg, nil, "")
+		return clearBinding(ctx, e.Kube, mg)
 	}
 	if p.update {
 		if err := e.items.Update(ctx, p.own.ID); err != nil {
@@ -166,7 +167,7 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 	}
 	e.Available(mg, v1alpha1.ReasonInSync, "")
 	b := bindingOf(mg)
-	if updated := b.updated(mg, e.team, p.want, *p.own); p.save || !reflect.DeepEqual(b, updated) {
+	if updated := b.updated(mg, e.team, p.want, *p.own); p.saveBinding || !reflect.DeepEqual(b, updated) {
 		return saveBinding(ctx, e.Kube, mg, updated, fmt.Sprint(p.own.ID))
 	}
 	return nil

@@ -10,7 +10,6 @@ package integration
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -84,30 +83,28 @@ func (n *integrations) name() string {
 	return ptr.Deref(n.mg.Spec.ForProvider.Name, n.mg.Name)
 }
 
-// Check requests a replacement if the webhook was never stored or the kind has changed.
+// Check requests a replacement if the webhook was never stored or the kind has changed. own is the
+// object's integration on the server, or nil.
 func (n *integrations) Check(own *child.Item) (replace bool, err error) {
-	s := n.secret
-	if own == nil || meta.GetExternalName(n.mg) == "" {
-		// The integration does not exist yet, or results from an interrupted create.
-		if s.ownedByOther {
+	createFinished := own != nil && meta.GetExternalName(n.mg) != ""
+	if !createFinished {
+		if n.secret.ownedByOther {
 			return false, n.secretConflict()
 		}
-		webhookNeverStored := own != nil && s.webhookOf != fmt.Sprint(own.ID)
-		return webhookNeverStored, nil
+		// If the integration exists, its create was interrupted, perhaps before the Secret was written.
+		return own != nil && !n.secret.writtenFor(own.ID), nil
 	}
-	id := fmt.Sprint(own.ID)
-	contentDeleted := !s.complete && s.webhookOf == id
-	hasOtherWebhook := s.complete && s.webhookOf != id && s.webhookOf != ""
-	secretLost := s.object == nil || s.ownedByOther
-	if secretLost || contentDeleted || hasOtherWebhook {
+	if n.secret.lostWebhook(own.ID) {
 		return false, report.Stopped(v1alpha1.ReasonWebhookSecretLost,
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
 			n.mg.SecretName())
 	}
 	if kindOnServer := own.Detail; kindOnServer != n.mg.Spec.ForProvider.Kind {
 		n.replaced = own
+		return true, nil
 	}
-	return !s.complete || n.replaced != nil, nil
+	onlyReserved := !n.secret.complete // It has no webhook, and has not lost one.
+	return onlyReserved, nil
 }
 
 func (n *integrations) Create(ctx context.Context) (child.Item, error) {

@@ -46,6 +46,16 @@ type secret struct {
 	complete bool
 }
 
+// writtenFor reports whether the webhook of an integration was written to the Secret.
+func (s *secret) writtenFor(id int64) bool { return s.webhookOf == fmt.Sprint(id) }
+
+// lostWebhook reports whether a user has deleted or replaced the webhook of an existing integration.
+func (s *secret) lostWebhook(id int64) bool {
+	contentDeleted := !s.complete && s.writtenFor(id)
+	hasOtherWebhook := s.complete && s.webhookOf != "" && !s.writtenFor(id)
+	return s.object == nil || s.ownedByOther || contentDeleted || hasOtherWebhook
+}
+
 func (n *integrations) readSecret(ctx context.Context) (*secret, error) {
 	o := &corev1.Secret{}
 	name := types.NamespacedName{Namespace: n.mg.Namespace, Name: n.mg.SecretName()}

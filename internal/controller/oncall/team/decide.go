@@ -117,7 +117,10 @@ func serverWasReset(cred *credential.Credential, s *connect.Server) bool {
 }
 
 // findOwnTeam returns the team of the object, or nil. It returns a StopError if the team with the
-// stored id may have another owner.
+// stored id may have another owner. A team matches in one of three ways:
+//   - by its id alone, if the object's service account is in that team or a user has chosen the id;
+//   - by the stored id and the stored name;
+//   - by the name of an interrupted create, if no other Team object manages it.
 func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
 	if cred.TeamID != 0 && serverWasReset(cred, s) {
 		return nil, nil
@@ -130,6 +133,7 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
 			s.Endpoint, cred.TeamID, cred.Endpoint)
 	}
+	// The id is the stored one, or else the external name that a user has set to take a team over.
 	id, _ := candidateID(mg, cred) // gather has reported an invalid external name.
 	chosenByUser := id != cred.TeamID
 	ref := identity.Reference{ID: id, Name: cred.TeamNameOnServer, TrustID: hasOwnAccount || chosenByUser}
@@ -140,7 +144,8 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 	for i, t := range f.teams {
 		items[i] = identity.Item{ID: t.ID, Name: t.Name}
 	}
-	own, err := ref.Find(items, func(i identity.Item) bool { return f.managedBy[i.ID] != "" })
+	managedByOther := func(i identity.Item) bool { return f.managedBy[i.ID] != "" }
+	own, err := ref.Find(items, managedByOther)
 	if err != nil {
 		return nil, report.Stopped(v1alpha1.ReasonConflict, "teams: %s", err)
 	}
@@ -151,8 +156,8 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 	if own == nil {
 		return nil, nil
 	}
-	if other := f.managedBy[own.ID]; other != "" {
-		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, other)
+	if managedByOther(*own) { // Find skips such teams, except when it matches by id alone.
+		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
 	}
 	return f.team(own.ID), nil
 }

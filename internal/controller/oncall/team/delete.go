@@ -19,25 +19,39 @@ import (
 // Delete deletes the team, its service account and the credential: the Secret that stores the
 // team's id and API key. It finds the team by the credential, not by the spec.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalDelete, error) {
-	configDeleted, err := e.connectForDelete(ctx)
-	if err == nil {
+	if err := e.deleteOrOrphan(ctx, mg); err != nil {
+		_, err = e.Problem(mg, err) // The credential remains, so the deletion is retried.
+		return managed.ExternalDelete{}, err
+	}
+	return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
+}
+
+// deleteOrOrphan deletes the team. If the provider config is deleted too, an unreachable server may
+// never come back. So it orphans the team after the grace period, or at once if it has no key.
+func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error {
+	configDeleted := connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting())
+	if e.configErr != nil {
+		// Fall back to the key of the Bootstrap, the resource that manages the provider's own account.
+		fallback, err := e.oncall.ServerOf(ctx, e.cred)
+		if err != nil {
+			return err
+		}
+		e.server = fallback
+	}
+	hasKey := e.server != nil
+	err := e.configErr // Without a key, this is why the deletion fails.
+	if hasKey {
 		err = e.deleteFromServer(ctx, mg)
 	}
 	if !unreachable(err) {
 		e.outages.Reset(e.cred.Endpoint)
+		return err
 	}
-	if err == nil {
-		return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
-	}
-	// If the provider config is deleted too, the server may never be reachable again. Orphan the team
-	// after the grace period, or at once if there is no key to connect with.
-	noKey := e.configErr != nil
-	if configDeleted && unreachable(err) && (noKey || e.outages.GracePeriodExpired(e.cred.Endpoint)) {
+	if configDeleted && (!hasKey || e.outages.GracePeriodExpired(e.cred.Endpoint)) {
 		e.Orphaned(mg, err)
-		return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
+		return nil
 	}
-	_, err = e.Problem(mg, err) // The credential remains, so the deletion is retried.
-	return managed.ExternalDelete{}, err
+	return err
 }
 
 // unreachable reports whether the provider cannot use the server: it does not respond, does not
@@ -49,59 +63,53 @@ func unreachable(err error) bool {
 	return terdut.IsUnreachable(err) || keyRefused || configUnusable
 }
 
-// connectForDelete sets the server for the deletion. If the provider config is not usable, it uses
-// the key of the Bootstrap, the resource that manages the provider's own account on the server.
-// It reports whether the config or its Bootstrap is deleted.
-func (e *external) connectForDelete(ctx context.Context) (configDeleted bool, err error) {
-	if e.configErr == nil {
-		return e.server.Deleting(), nil
-	}
-	fallback, err := e.oncall.ServerOf(ctx, e.cred)
-	if err != nil {
-		return false, err
-	}
-	configDeleted = connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting())
-	if fallback == nil {
-		return configDeleted, e.configErr
-	}
-	e.server, e.configErr = fallback, nil
-	return configDeleted, nil
-}
-
 // deleteFromServer deletes the team and its service account, and verifies that they are gone. An
 // account without keys can remain, because not every server can delete accounts.
 func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) error {
 	if serverWasReset(e.cred, e.server) {
 		return nil // The team is gone, and its id may belong to another team now.
 	}
-	// The first pass deletes. The second verifies the result, and deletes again whatever is left.
-	for _, verifying := range []bool{false, true} {
-		if err := e.gather(ctx, mg); err != nil {
+	team, err := e.findTeamToDelete(ctx, mg)
+	if err != nil {
+		return err
+	}
+	if team == nil && e.facts.account == nil {
+		return nil
+	}
+	if team != nil {
+		if err := e.deleteTeam(ctx, mg, team); err != nil {
 			return err
-		}
-		own, err := findOwnTeam(mg, e.cred, e.server, e.facts)
-		if connect.ReasonOf(err, "") == v1alpha1.ReasonConflict {
-			e.Event(mg, reasonLeft, "did not delete team %d, which may have another owner", e.cred.TeamID)
-		} else if err != nil {
-			return err
-		}
-		keysRevoked := verifying && !e.facts.keyWorks && len(e.facts.keys) == 0
-		accountDone := e.facts.account == nil || keysRevoked
-		if own == nil && accountDone {
-			return nil
-		}
-		if own != nil {
-			if err := e.deleteTeam(ctx, mg, own); err != nil {
-				return err
-			}
-		}
-		if e.facts.account != nil {
-			if err := e.deleteAccount(ctx, mg); err != nil {
-				return err
-			}
 		}
 	}
+	if e.facts.account != nil {
+		if err := e.deleteAccount(ctx, mg); err != nil {
+			return err
+		}
+	}
+	// Read the server again to verify the result.
+	if team, err = e.findTeamToDelete(ctx, mg); err != nil {
+		return err
+	}
+	keysRevoked := !e.facts.keyWorks && len(e.facts.keys) == 0
+	if team == nil && (e.facts.account == nil || keysRevoked) {
+		return nil
+	}
+	// The next reconcile deletes again. This reason is only for the condition, and orphans nothing.
 	return connect.WithReason(errors.New("the team or its service account still exists after it was deleted"), v1alpha1.ReasonUnreachable)
+}
+
+// findTeamToDelete reads e.facts from the server. It returns nil if the team is gone or may have
+// another owner.
+func (e *external) findTeamToDelete(ctx context.Context, mg *v1alpha1.Team) (*terdut.Team, error) {
+	if err := e.gather(ctx, mg); err != nil {
+		return nil, err
+	}
+	team, err := findOwnTeam(mg, e.cred, e.server, e.facts)
+	if connect.ReasonOf(err, "") == v1alpha1.ReasonConflict {
+		e.Event(mg, reasonLeft, "did not delete team %d, which may have another owner", e.cred.TeamID)
+		return nil, nil
+	}
+	return team, err
 }
 
 // deleteTeam deletes the team. If the server refuses that because the service account exists, the
