@@ -50,13 +50,16 @@ func composeServer(c *composer) (*composite.Composition, error) {
 	s.composeAccess()
 	s.composeRoute()
 	s.composeTeams()
-	credential := s.credentialCondition()
+	credentialCurrent := s.credentialCondition()
+	// Only a pending check or restart delays Ready. If the Secret is missing or unreadable, the
+	// condition reports that, but running replicas still work.
+	credentialPending := credentialCurrent.Reason == v1alpha1.ReasonWaiting
 	return &composite.Composition{
 		Status: s.status(),
 		Conditions: []composite.Condition{
-			s.database.condition, credential, s.serverCondition(), s.bootstrapCondition(), s.teamsCondition(),
+			s.database.condition, credentialCurrent, s.serverCondition(), s.bootstrapCondition(), s.teamsCondition(),
 		},
-		Ready:        s.database.ready && s.ready() && credential.Reason != v1alpha1.ReasonWaiting,
+		Ready:        s.database.ready && s.ready() && !credentialPending,
 		Requirements: s.requirements(),
 	}, nil
 }
@@ -150,28 +153,36 @@ func (s *server) bootstrapCondition() composite.Condition {
 	if c := s.conflict(ct, resourceBootstrap, resourceConfig); c != nil {
 		return *c
 	}
-	b, config := s.observed[resourceBootstrap], s.observed[resourceConfig]
-	switch {
-	case b == nil || b.conditions().None():
-		return composite.Waiting(ct, messageNoBootstrap)
-	case !s.applied[resourceBootstrap]:
-		return composite.Waiting(ct, "Bootstrap %q does not have the desired spec yet.", b.Metadata.Name)
+	account := s.accountCondition(ct)
+	onlyConfigPending := account.Status == corev1.ConditionTrue && !s.resources[resourceConfig].Ready
+	if !onlyConfigPending {
+		return account
 	}
-	c := composite.FirstNotTrue(ct, fmt.Sprintf("Bootstrap %q", b.Metadata.Name), b.conditions(),
-		oncallv1alpha1.TypeBootstrapped, xpv2.TypeReady, xpv2.TypeSynced)
-	switch {
-	case c.Reason == string(xpv2.ReasonCreating):
-		return composite.Waiting(ct, messageNoBootstrap)
-	case c.Status != corev1.ConditionTrue || s.resources[resourceConfig].Ready:
-		return c
-	}
-	if s.applied[resourceConfig] { // The account exists, so report why the ProviderConfig is not healthy.
-		healthy, ok := config.conditions().Get(oncallv1alpha1.TypeHealthy)
+	if s.applied[resourceConfig] {
+		healthy, ok := s.observed[resourceConfig].conditions().Get(oncallv1alpha1.TypeHealthy)
 		if ok && healthy.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, healthy.Reason) {
 			return composite.Condition{Type: ct, Status: healthy.Status, Reason: string(healthy.Reason), Message: healthy.Message}
 		}
 	}
+	// The ProviderConfig is about to become healthy. Keep the previous message for this short wait.
 	return composite.Waiting(ct, messageNoBootstrap)
+}
+
+// accountCondition is True when the Bootstrap has created the provider's account.
+func (s *server) accountCondition(ct string) composite.Condition {
+	b := s.observed[resourceBootstrap]
+	if b == nil || b.conditions().None() {
+		return composite.Waiting(ct, messageNoBootstrap)
+	}
+	if !s.applied[resourceBootstrap] {
+		return composite.Waiting(ct, "Bootstrap %q does not have the desired spec yet.", b.Metadata.Name)
+	}
+	c := composite.FirstNotTrue(ct, fmt.Sprintf("Bootstrap %q", b.Metadata.Name), b.conditions(),
+		oncallv1alpha1.TypeBootstrapped, xpv2.TypeReady, xpv2.TypeSynced)
+	if c.Reason == string(xpv2.ReasonCreating) {
+		return composite.Waiting(ct, messageNoBootstrap)
+	}
+	return c
 }
 
 // composeTeams composes one TerdutTeam for each team of the spec.

@@ -27,13 +27,38 @@ const (
 	reasonRetained     event.Reason = "RetainedCredential"
 )
 
-// acquireKey gets an API key for the provider's service account, and stores it in the credential
-// Secret (e.cred). It tries four sources in order. Each administrator's key that the server rejects
-// leads to the next source.
+// This file creates the provider's service account on the server. The server shows a key only once,
+// and a response can get lost. So the credential Secret (e.cred) stores the progress:
+//
+//	AdminToken        the key of the server's first user, kept until Token is stored
+//	Token             the key of the service account, which is the result
+//	CreatingAccount   a create was sent, so an account with the name in the spec is the provider's
+//	AccountExisted    the account has another owner, and is never deleted
+//	MayHaveStrayKeys  keys with an id above LastKeyID may be from lost responses; keys.go revokes them
+
+// acquireKey gets and stores a key for the service account. It tries four sources in order. Each
+// administrator's key that the server rejects leads to the next source.
 func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+	if !e.cred.Stored() {
+		uid, err := e.namespaceUID(ctx, mg)
+		if err != nil {
+			return err
+		}
+		e.cred.Endpoint, e.cred.CABundle = e.server.Endpoint(), e.caBundle
+		e.cred.Trigger, e.cred.NamespaceUID = trigger(mg), uid
+	}
 	// 1. The credential of a deleted Bootstrap.
-	if e.cred.AnyToken() == "" {
-		if err := e.reserveCredential(ctx, mg); err != nil || e.cred.Complete() {
+	if e.cred.Token == "" && e.cred.AdminToken == "" {
+		if err := e.inheritCredential(ctx, mg); err != nil {
+			return err
+		}
+		if e.cred.Token != "" {
+			return nil
+		}
+	}
+	// The other sources make the server issue a key. Create the Secret for it first.
+	if !e.cred.Stored() {
+		if err := e.store.Save(ctx, e.cred); err != nil {
 			return err
 		}
 	}
@@ -61,32 +86,16 @@ func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error
 	return e.ensureAccount(ctx, mg, e.cred.AdminToken)
 }
 
-// reserveCredential creates the credential Secret before the server issues a key that it shows only
-// once. If a deleted Bootstrap with the same name and server has left a credential, it moves the
-// content here.
-func (e *external) reserveCredential(ctx context.Context, mg *v1alpha1.Bootstrap) error {
-	cred := e.cred
-	if !cred.Stored() {
-		uid, err := e.namespaceUID(ctx, mg)
-		if err != nil {
-			return err
-		}
-		cred.Endpoint, cred.CABundle = e.server.Endpoint(), e.caBundle
-		cred.Trigger, cred.NamespaceUID = trigger(mg), uid
-	}
-	old, err := e.store.Predecessor(ctx, cred)
-	if err != nil {
+// inheritCredential takes over the credential that a deleted Bootstrap with the same name and server
+// has left, if there is one.
+func (e *external) inheritCredential(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+	old, err := e.store.Predecessor(ctx, e.cred)
+	if err != nil || old == nil {
 		return err
 	}
-	if old == nil && cred.Stored() {
-		return nil
-	}
-	if old == nil {
-		return e.store.Save(ctx, cred)
-	}
-	cred.Inherit(old)
-	cred.CABundle = e.caBundle
-	if err := e.store.Save(ctx, cred); err != nil {
+	e.cred.Inherit(old)
+	e.cred.CABundle = e.caBundle
+	if err := e.store.Save(ctx, e.cred); err != nil {
 		return err
 	}
 	e.Event(mg, reasonTakenOver, "took over the credential that was retained for this server")
@@ -128,7 +137,8 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 	}
 	// The server is new, so the stored account and its keys belong to a previous server.
 	cred.Server, cred.AdminToken = string(uuid.NewUUID()), key
-	cred.AccountExisted, cred.CreatingAccount, cred.MayHaveStrayKeys, cred.RejectedKeyVersion = false, false, false, ""
+	cred.AccountExisted, cred.CreatingAccount, cred.MayHaveStrayKeys = false, false, false
+	cred.RejectedKeyVersion = ""
 	cred.ClearAccount()
 	if err := e.store.SaveWithRetry(ctx, cred); err != nil {
 		return err
@@ -152,13 +162,14 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
 	if a.ID != cred.ServiceAccountID {
-		// The account is the provider's if its create was interrupted, or if the provider has created
-		// the server's first user. Otherwise it has another owner, and is never deleted.
-		createdFirstUser := admin == cred.AdminToken
+		// The credential does not know this account. It is the provider's if its create was
+		// interrupted, or if the provider has created the server's first user.
+		createInterrupted := cred.CreatingAccount
+		createdByProvider := createInterrupted || admin == cred.AdminToken
 		cred.ClearAccount()
 		cred.ServiceAccountID = a.ID
-		cred.AccountExisted = !cred.CreatingAccount && !createdFirstUser
-		cred.MayHaveStrayKeys = cred.CreatingAccount // An interrupted create has left a key to revoke.
+		cred.AccountExisted = !createdByProvider
+		cred.MayHaveStrayKeys = createInterrupted // The lost response had the account's first key.
 	}
 	return e.createKey(ctx, mg, cl)
 }
@@ -169,12 +180,13 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 	cred, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
 	firstAttempt := !cred.CreatingAccount
 	if firstAttempt {
-		cred.CreatingAccount, cred.MayHaveStrayKeys, cred.LastKeyID = true, true, 0
+		cred.CreatingAccount = true
+		cred.MayHaveStrayKeys, cred.LastKeyID = true, 0
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
 	}
-	n, err := cl.CreateServiceAccount(ctx, name, terdut.ScopeInstance, 0)
+	account, err := cl.CreateServiceAccount(ctx, name, terdut.ScopeInstance, 0)
 	if err != nil {
 		if firstAttempt && !terdut.IsUncertain(err) {
 			// The server did not create it, so an account that appears later has another owner.
@@ -184,12 +196,14 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 		return err
 	}
 	cred.AccountExisted = false
-	if firstAttempt && !n.OtherKey {
-		cred.MayHaveStrayKeys = false // The account has no other key to revoke.
+	// OtherKey means that the server returned the first key without an id, so the client created a
+	// second one. The first key is then stray, like that of an earlier attempt.
+	if firstAttempt && !account.OtherKey {
+		cred.MayHaveStrayKeys = false
 	}
-	if err := e.storeKey(ctx, mg, n.ID, n.Key); err != nil {
+	if err := e.storeKey(ctx, mg, account.ID, account.Key); err != nil {
 		return err
 	}
-	e.Event(mg, reasonAccount, "created service account %d %q", n.ID, name)
+	e.Event(mg, reasonAccount, "created service account %d %q", account.ID, name)
 	return nil
 }

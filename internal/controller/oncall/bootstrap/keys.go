@@ -12,9 +12,13 @@ import (
 // This file creates and revokes the API keys of the provider's service account. Several control
 // planes can use one account, each with its own key, so a Bootstrap revokes only its own keys.
 //
-// The credential (e.cred) is the Secret that identifies them. KeyID is the current key, and
-// RetiredKeyID the previous one. An interrupted attempt can leave a key whose id was never stored.
-// The server numbers keys in order, so with MayHaveStrayKeys, ids above LastKeyID are such keys.
+// The credential Secret (e.cred) identifies them: the current key (KeyID), the retired key from
+// before the last rotation (RetiredKeyID), and stray keys, whose id was lost with the response to
+// their create. Retired and stray keys are "unused", and are revoked.
+//
+// To recognise stray keys, createKey stores MayHaveStrayKeys and the highest existing id (LastKeyID)
+// before its request. A first attempt with a definite result clears the flag. Otherwise the flag
+// stays set through all retries, until the stray keys are revoked.
 
 // A keyList has the keys of the account on the server.
 type keyList struct {
@@ -38,12 +42,12 @@ func (e *external) listKeys(ctx context.Context, cl *terdut.Client) (keyList, er
 // rotate creates a new key if the spec requests one, and then revokes the unused keys.
 func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed keyList) error {
 	if e.cred.Trigger == trigger(mg) {
-		return e.revokeUnusedKeys(ctx, mg, observed)
+		return e.finishRotation(ctx, mg, observed)
 	}
 	if observed.has(e.cred.KeyID) {
-		// Finish the last rotation first. With its LastKeyID, keys that other control planes have
-		// created since would count as this object's.
-		if err := e.revokeUnusedKeys(ctx, mg, observed); err != nil {
+		// Finish the last rotation and clear its flag, so that createKey stores a new LastKeyID. With
+		// the old one, keys that other control planes have created since would count as stray.
+		if err := e.finishRotation(ctx, mg, observed); err != nil {
 			return err
 		}
 		e.cred.MayHaveStrayKeys = false
@@ -55,23 +59,23 @@ func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed 
 	if err != nil {
 		return err
 	}
-	return e.revokeUnusedKeys(ctx, mg, list)
+	return e.finishRotation(ctx, mg, list)
 }
 
-// ownsKey reports whether this object has created a key: the current one, the previous one, or one
-// of an interrupted attempt.
+// ownsKey reports whether a key is the current, the retired or a stray key of this object.
 func (e *external) ownsKey(id int64) bool {
 	cred := e.cred
 	if id == cred.KeyID || id == cred.RetiredKeyID {
 		return true
 	}
-	// The attempts began after LastKeyID, and ended when a new key was stored.
+	// The server numbers keys in order, so a stray key has LastKeyID < id < the id of the new key.
+	// Until the new key is stored, there is no upper limit.
 	newKeyStored := cred.KeyID > cred.LastKeyID
-	duringAttempts := id > cred.LastKeyID && (!newKeyStored || id < cred.KeyID)
-	return cred.MayHaveStrayKeys && duringAttempts
+	belowNewKey := id < cred.KeyID || !newKeyStored
+	return cred.MayHaveStrayKeys && id > cred.LastKeyID && belowNewKey
 }
 
-// unusedKeys returns the keys that this object has created and does not use.
+// unusedKeys returns the retired and the stray keys.
 func (e *external) unusedKeys(list keyList) []int64 {
 	var ids []int64
 	if list.unsupported && e.cred.RetiredKeyID != 0 {
@@ -85,12 +89,11 @@ func (e *external) unusedKeys(list keyList) []int64 {
 	return ids
 }
 
-// createKey creates and stores a key of the account. It first stores the highest id of the existing
-// keys, to recognise the keys of interrupted attempts.
+// createKey creates and stores a key of the account. The current key becomes the retired one.
 func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
 	cred := e.cred
 	if cred.RetiredKeyID != 0 {
-		// The credential can store only one previous key.
+		// The credential can store only one retired key, so revoke the last one now.
 		if err := cl.DeleteServiceAccountKey(ctx, cred.ServiceAccountID, cred.RetiredKeyID); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
@@ -104,8 +107,7 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 		if err != nil {
 			return err
 		}
-		// If the server cannot list keys, those of interrupted attempts remain. No client has ever
-		// received them.
+		// If the server cannot list keys, stray keys remain. No client has ever received them.
 		cred.MayHaveStrayKeys, cred.LastKeyID = !list.unsupported, 0
 		for _, k := range list.keys {
 			cred.LastKeyID = max(cred.LastKeyID, k.ID)
@@ -124,7 +126,7 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 		return err
 	}
 	if firstAttempt {
-		cred.MayHaveStrayKeys = false // No attempt has left a key to revoke.
+		cred.MayHaveStrayKeys = false // No response was lost. storeKey saves this.
 	}
 	if err := e.storeKey(ctx, mg, cred.ServiceAccountID, *k); err != nil {
 		return err
@@ -133,42 +135,53 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 	return nil
 }
 
-// storeKey stores a new key of the account, and forgets the key of the server's first user.
+// storeKey stores a new key of the account. It clears what was only needed to get a key: the key
+// of the server's first user, and the progress of earlier attempts.
 func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account int64, k terdut.APIKey) error {
 	cred := e.cred
 	cred.SetKey(account, k, trigger(mg))
 	cred.CABundle = e.caBundle
-	cred.AdminToken, cred.RejectedKeyVersion, cred.CreatingAccount = "", "", false
+	cred.AdminToken, cred.RejectedKeyVersion = "", ""
+	cred.CreatingAccount = false
 	return e.store.SaveWithRetry(ctx, cred)
 }
 
-// revokeUnusedKeys revokes the unused keys of this object. They stay in the credential until the
-// next reconcile has verified that they are gone.
-func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, list keyList) error {
-	cred, cl := e.cred, e.server.WithToken(e.cred.Token)
-	var unused []int64
-	if list.unsupported || list.has(cred.KeyID) { // A list without the current key is not reliable.
-		unused = e.unusedKeys(list)
+// finishRotation revokes the unused keys, and saves the credential if it has changed.
+func (e *external) finishRotation(ctx context.Context, mg *v1alpha1.Bootstrap, list keyList) error {
+	previous := *e.cred
+	if err := e.revokeUnusedKeys(ctx, mg, list); err != nil {
+		return err
 	}
+	// The current key works with the CA bundle of the spec, so an earlier failure is over.
+	e.cred.RejectedKeyVersion, e.cred.CABundle = "", e.caBundle
+	if previous == *e.cred {
+		return nil
+	}
+	return e.store.Save(ctx, e.cred)
+}
+
+// revokeUnusedKeys revokes the unused keys. It removes them from e.cred only when they are known to
+// be gone, which usually takes the list of the next reconcile.
+func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, list keyList) error {
+	if !list.unsupported && !list.has(e.cred.KeyID) {
+		return nil // A list without the current key is not reliable.
+	}
+	cred, cl := e.cred, e.server.WithToken(e.cred.Token)
+	unused := e.unusedKeys(list)
 	for _, id := range unused {
 		if err := cl.DeleteServiceAccountKey(ctx, cred.ServiceAccountID, id); err != nil && !terdut.IsNotFound(err) {
 			return err
 		}
 		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", id, cred.ServiceAccountID)
 	}
-	previous := *cred
 	if list.unsupported {
-		// MayHaveStrayKeys stays set, in case a later version of the server can list keys.
-		if err := cred.ForgetRetiredKey(ctx, cl); err != nil {
-			return err
-		}
-	} else if list.has(cred.KeyID) && len(unused) == 0 {
+		// Without a list, ForgetRetiredKey verifies that the server rejects the key. MayHaveStrayKeys
+		// stays set, in case a later version of the server can list keys.
+		return cred.ForgetRetiredKey(ctx, cl)
+	}
+	if len(unused) == 0 {
 		cred.RetiredKeyID, cred.RetiredToken = 0, ""
 		cred.MayHaveStrayKeys, cred.LastKeyID = false, 0
 	}
-	cred.RejectedKeyVersion, cred.CABundle = "", e.caBundle
-	if previous == *cred {
-		return nil
-	}
-	return e.store.Save(ctx, cred)
+	return nil
 }

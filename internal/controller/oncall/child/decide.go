@@ -50,7 +50,8 @@ type plan struct {
 	update bool
 	// saveBinding is true if the binding or the external name is outdated.
 	saveBinding bool
-	// unbind removes the binding and the external name. If own is set, that item is deleted first.
+	// unbind removes the binding and the external name, because they refer to a previous team. If
+	// own is set, that item is deleted first.
 	unbind bool
 }
 
@@ -72,65 +73,75 @@ func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
 
 // decide returns the plan for an object, or a StopError if a user must act first.
 func (e *external[T]) decide(mg T, f facts) (plan, error) {
-	ref, invalidIDErr := referenceOf(mg, e.team)
-	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
-		// Adopt an identical policy on the server, as if this object had created it.
-		ref.Unfinished = &f.want
-	}
-	own, ambiguousErr := ref.Find(f.items, f.ownedBySibling)
-	// A user may have copied the annotations of another object. Then the item belongs to the older
-	// one.
-	owningSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older && own != nil && s.id == own.ID })
-
-	// No error or conflict blocks a deletion, or a move to another Team.
-	if meta.WasDeleted(mg) || e.team.leaving {
-		if owningSibling >= 0 {
-			own = nil
-		}
-		return plan{own: own, unbind: !meta.WasDeleted(mg)}, nil
-	}
-	olderSibling := slices.IndexFunc(f.siblings, func(s sibling) bool { return s.older })
+	own, err := e.findOwn(mg, f)
+	// An error must not block a deletion or a move to another Team. own is then nil: nothing is deleted.
 	switch {
+	case meta.WasDeleted(mg):
+		return plan{own: own}, nil
+	case e.team.leaving: // The spec refers to another Team now.
+		return plan{own: own, unbind: true}, nil
 	case f.teamGone:
 		return plan{}, report.Stopped(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
-	case invalidIDErr != nil:
-		return plan{}, invalidIDErr
-	case ambiguousErr != nil:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, ambiguousErr)
-	case e.kind.Single && olderSibling >= 0:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
-			"%s %q is for the same Team and older: a team has one %s", e.Kind, f.siblings[olderSibling].name, e.kind.Noun)
-	case owningSibling >= 0:
-		return plan{}, report.Stopped(v1alpha1.ReasonConflict,
-			"%s %d belongs to %q, which is older and has the same annotation %s: remove it here",
-			e.kind.Noun, own.ID, f.siblings[owningSibling].name, meta.AnnotationKeyExternalName)
 	}
-	return e.planChanges(mg, f, ref, own)
+	for _, s := range f.siblings {
+		if e.kind.Single && s.older {
+			return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, s.name, e.kind.Noun)
+		}
+	}
+	if err != nil {
+		return plan{}, err
+	}
+	return e.planChanges(mg, f, own)
+}
+
+// findOwn returns the item of an object, or nil. It fails if the external name is invalid, several
+// items match, or the item belongs to a sibling.
+func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
+	ref, err := referenceOf(mg, e.team)
+	if err != nil {
+		return nil, err
+	}
+	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
+		// A team has only one policy. Adopt it if it is identical: Find searches for the properties
+		// in Unfinished, as it does after an interrupted create.
+		ref.Unfinished = &f.want
+	}
+	own, err := ref.Find(f.items, f.ownedBySibling)
+	if err != nil {
+		return nil, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, err)
+	}
+	for _, s := range f.siblings {
+		if own != nil && s.id == own.ID && s.older { // A user has copied the sibling's annotations.
+			return nil, report.Stopped(v1alpha1.ReasonConflict,
+				"%s %d belongs to %q, which is older and has the same annotation %s: remove it here", e.kind.Noun, own.ID, s.name, meta.AnnotationKeyExternalName)
+		}
+	}
+	return own, nil
 }
 
 // planChanges returns the plan that creates, replaces or updates the object's own item.
-func (e *external[T]) planChanges(mg T, f facts, ref identity.Reference, own *Item) (plan, error) {
+func (e *external[T]) planChanges(mg T, f facts, own *Item) (plan, error) {
 	replace, err := e.items.Check(own)
 	if err != nil {
 		return plan{}, err
 	}
-	p := plan{want: f.want, own: own, create: own == nil || replace}
-	if own == nil {
-		err := e.conflict(f)
-		if err != nil && !ref.TrustID {
-			// The team was recreated, so the external name is stale. Remove it first. The next
-			// reconcile reports the conflict, and a user can adopt the item by setting its id.
-			return plan{unbind: true}, nil
-		}
-		if err != nil {
-			return plan{}, err
-		}
-		return p, nil
-	}
 	b := bindingOf(mg)
-	p.update = !b.upToDate(p.want, *own)
-	p.saveBinding = meta.GetExternalName(mg) != fmt.Sprint(own.ID) || !reflect.DeepEqual(b, b.updated(mg, e.team, p.want, *own))
-	return p, nil
+	if own != nil {
+		bindingOutdated := !reflect.DeepEqual(b, b.updated(mg, e.team, f.want, *own))
+		idOutdated := meta.GetExternalName(mg) != fmt.Sprint(own.ID)
+		return plan{want: f.want, own: own, create: replace, update: !b.upToDate(f.want, *own), saveBinding: bindingOutdated || idOutdated}, nil
+	}
+	conflict := e.conflict(f)
+	if conflict == nil {
+		return plan{want: f.want, create: true}, nil
+	}
+	teamRecreated := b != nil && b.Incarnation != e.team.incarnation
+	if teamRecreated {
+		// Remove the stale binding first, so that a user can adopt the conflicting item by setting its
+		// id. The next reconcile reports the conflict.
+		return plan{unbind: true}, nil
+	}
+	return plan{}, conflict
 }
 
 // conflict returns a StopError if the wanted item cannot be created because of another one.
@@ -168,7 +179,7 @@ func (e *external[T]) siblingsOf(ctx context.Context, mg T) ([]sibling, error) {
 				continue
 			}
 			s := sibling{name: o.GetName(), older: older(o, mg)}
-			if ref, err := referenceOf(o, e.team); err == nil && ref.TrustID {
+			if ref, err := referenceOf(o, e.team); err == nil && ref.TrustID { // Not an id from before the team was recreated.
 				s.id = ref.ID
 			}
 			all = append(all, s)
