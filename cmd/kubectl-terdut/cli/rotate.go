@@ -42,13 +42,13 @@ const (
 	triggerPrefix = "kubectl-"
 	// rotateFieldManager does not begin with kubectl, because Flux removes the fields of such managers.
 	rotateFieldManager = "terdut-rotate"
-	// readyLag is how long a Tenant can stay Ready after a rotation has stored its password. It
-	// includes the difference between the clocks of OpenBao and Crossplane.
-	readyLag = time.Minute
+	// deliveryTime is how long a new password usually takes, at most, to reach the Secret.
+	deliveryTime = time.Minute
 )
 
 // A rotation is one run of the command rotate. It only sets a field of the Tenant and then polls the
-// status. The composition function and the provider replace the credential.
+// status. The composition function and the provider replace the credential. The previous credential
+// keeps working for a grace period, the overlap, which begins when the Secret has the new one.
 type rotation struct {
 	*command
 
@@ -128,43 +128,57 @@ func (r *rotation) request(ctx context.Context) error {
 		}
 		return r.setField(ctx, o, "leakedAt", r.leakedAt.UTC().Format(time.RFC3339))
 	}
+	// A new rotation would wait for the end of the overlap, so refuse it. But if the Tenant is not
+	// Ready, the last rotation may be stuck, and this run must be able to continue or repair it.
 	if p := s.Previous; p != nil && o.IsReady() {
-		if endsInTime := p.ValidUntil != nil && !p.ValidUntil.After(r.Now().Add(r.timeout)); !endsInTime {
+		endsBeforeTimeout := p.ValidUntil != nil && !p.ValidUntil.After(r.Now().Add(r.timeout))
+		if !endsBeforeTimeout {
 			return fmt.Errorf("cannot rotate before the previous credential has ended: wait, set a shorter rotation.overlap, or use --leaked\n%s",
 				printable(p.Summary()))
 		}
 	}
-	current := s.rotation.Trigger
-	if strings.HasPrefix(current, triggerPrefix) && rotationUnfinished(o, s) {
+	specTrigger := s.rotationSpec.Trigger
+	fromEarlierRun := strings.HasPrefix(specTrigger, triggerPrefix)
+	if fromEarlierRun && rotationInProgress(o, s, r.Now()) {
 		r.notef("Continuing the rotation of an earlier run.")
-		r.trigger = current // A new trigger would queue a second rotation.
+		r.trigger = specTrigger // A new trigger would queue a second rotation.
 		return nil
 	}
-	if current != "" && !strings.HasPrefix(current, triggerPrefix) {
-		r.notef("Warning: if a manifest has the trigger %q, remove it there. Applying it again would start a second rotation.", current)
+	if specTrigger != "" && !fromEarlierRun {
+		r.notef("Warning: if a manifest has the trigger %q, remove it there. Applying it again would start a second rotation.", specTrigger)
 	}
 	r.trigger = triggerPrefix + rand.Text()[:8]
 	return r.setField(ctx, o, "trigger", r.trigger)
 }
 
-// rotationUnfinished reports whether the rotation for the trigger in the spec is worth waiting for:
-// its password is not stored yet, or the Tenant has not been Ready with that password.
-func rotationUnfinished(tenant *objects.Object, s credentialStatus) bool {
+// rotationInProgress reports whether the rotation for the trigger in the spec is still running. In
+// doubt it reports false: a second rotation is safer than calling an old password new.
+func rotationInProgress(tenant *objects.Object, s credentialStatus, now time.Time) bool {
 	if s.CreatedTime == nil {
 		return false // There is no password yet, or it is lost.
 	}
-	if s.Trigger != s.rotation.Trigger {
-		return true
+	requestedTrigger, handledTrigger := s.rotationSpec.Trigger, s.Trigger
+	if requestedTrigger != handledTrigger {
+		return true // The new password is not generated yet.
 	}
-	ready := tenant.Condition(objects.Ready)
-	neverReady := ready.Status == metav1.ConditionFalse && ready.LastTransitionTime.Sub(s.CreatedTime.Time) < readyLag
-	// A new rotation repairs a lost password. With the overlap 0s, it also repairs a rotation whose
-	// user name the server rejects, because it returns to the name that worked.
+	if tenant.Condition(objects.Ready).Status != metav1.ConditionFalse {
+		return false
+	}
 	reason := tenant.Condition(v1alpha1.TypeAvailable).Reason
-	failed := !slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), reason)
-	noOverlap := s.rotation.Overlap != nil && s.rotation.Overlap.Duration == 0
-	needsRepair := reason == string(openbaov1alpha1.ReasonDataLost) || (failed && noOverlap)
-	return neverReady && !needsRepair
+	if reason == string(openbaov1alpha1.ReasonDataLost) {
+		return false // OpenBao has lost the password. Only a new rotation repairs that.
+	}
+	// Another login can also keep the Tenant from being Ready, so the rest checks this credential.
+	recent := now.Sub(s.CreatedTime.Time).Abs() < deliveryTime
+	if overlap := s.rotationSpec.Overlap; overlap != nil && overlap.Duration == 0 {
+		// Do not wait for a failed rotation. The server may have rejected its user name, and a new
+		// rotation without overlap repairs that: it uses the user name that last worked.
+		onlyWaiting := slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), reason)
+		return recent && onlyWaiting
+	}
+	// The previous login gets its deadline as soon as the Secret has the new password.
+	undelivered := s.Previous != nil && s.Previous.ValidUntil == nil
+	return recent || undelivered
 }
 
 // setField sets one field of the credential's rotation, if the Tenant has not changed since it was read.
@@ -186,6 +200,7 @@ func (r *rotation) delivered(o *objects.Object, s credentialStatus) (done bool, 
 	if r.leaked {
 		handled = s.LeakedAt != nil && !s.LeakedAt.Time.Before(r.leakedAt)
 	}
+	// While a rotation is postponed, the Tenant stays Available, and these two conditions say why.
 	delays := strings.TrimSpace(o.Condition(v1alpha1.TypeCredentialReady).Message + " " + o.Condition(v1alpha1.TypeLoginsReady).Message)
 	return handled && o.IsReady(), cmp.Or(o.Condition(v1alpha1.TypeAvailable).Message, delays)
 }

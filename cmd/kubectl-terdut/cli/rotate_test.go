@@ -41,25 +41,35 @@ func TestRotateContinuesAfterInterruptions(t *testing.T) {
 // TestRotateAgainAfterThePasswordIsStored verifies when a second run continues the first one, and
 // when it requests another rotation.
 func TestRotateAgainAfterThePasswordIsStored(t *testing.T) {
-	const notReadyFor = 23 * time.Minute // As in all fixtures.
+	const day = 24 * time.Hour
+	undelivered := map[string]any{"name": "shop_orders"}
+	inOverlap := map[string]any{"name": "shop_orders", "validUntil": now.Add(day).Format(time.RFC3339)}
 	for name, tc := range map[string]struct {
 		available, overlap string
 		passwordAge        time.Duration
+		previous           map[string]any
 		wantNewTrigger     bool
 	}{
-		"NotDeliveredYet":        {"False Waiting", "24h", notReadyFor - time.Second, false},
-		"ReadyChangedLate":       {"False Waiting", "24h", notReadyFor + time.Second, false},
-		"DeliveryFails":          {"False EndpointUnreachable", "24h", notReadyFor, false},
-		"WaitsWithoutOverlap":    {"False Waiting", "0s", notReadyFor, false},
-		"RepairWithoutOverlap":   {"False EndpointUnreachable", "0s", notReadyFor, true},
-		"PasswordLost":           {"False DataLost", "24h", notReadyFor, true},
-		"NotReadyForLaterReason": {"False Waiting", "24h", 48 * time.Hour, true},
-		"Finished":               {"True Available", "24h", notReadyFor, true},
+		"JustStored":           {"False Waiting", "24h", time.Second, nil, false},
+		"DeliveryFails":        {"False EndpointUnreachable", "24h", day, undelivered, false},
+		"WaitsWithoutOverlap":  {"False Waiting", "0s", time.Second, nil, false},
+		"RepairWithoutOverlap": {"False EndpointUnreachable", "0s", time.Second, nil, true},
+		"PasswordLost":         {"False DataLost", "24h", time.Second, nil, true},
+		"Finished":             {"True Available", "24h", time.Second, nil, true},
+
+		// The Tenant has not been Ready for 23 minutes, as in all fixtures.
+		"OtherLoginFailsAfterOverlap":  {"False ExcessPrivileges", "1m", 20 * time.Minute, nil, true},
+		"OtherLoginFailsDuringOverlap": {"False ExcessPrivileges", "24h", 20 * time.Minute, inOverlap, true},
+		"OtherLoginWaits":              {"False Waiting", "0s", 20 * time.Minute, nil, true},
+		"NotReadyForLaterReason":       {"False Waiting", "24h", 2 * day, nil, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tenant := fixture{terdut, "Tenant", "orders", []string{"Ready " + tc.available, "Available " + tc.available}, nil}.object()
 			set(map[string]any{"trigger": "kubectl-earlier", "overlap": tc.overlap}, "spec", "rotation")(tenant)
 			set(map[string]any{"trigger": "kubectl-earlier", "createdTime": now.Add(-tc.passwordAge).Format(time.RFC3339)}, "status", "credential")(tenant)
+			if tc.previous != nil {
+				set(tc.previous, "status", "credential", "previous")(tenant)
+			}
 			kube := fake.NewClientBuilder().WithObjects(tenant).Build()
 
 			_, _, errs := run(t, kube, "", "rotate", "orders", "--timeout=10ms")

@@ -55,7 +55,7 @@ type credentialStatus struct {
 	ValidUntil *metav1.Time                   `json:"validUntil,omitempty"`
 	Expired    bool                           `json:"expired,omitempty"`
 
-	rotation v1alpha1.TenantRotation
+	rotationSpec v1alpha1.TenantRotation
 }
 
 // statusColumns are the fields that the tables show of kinds other than Tenant.
@@ -167,7 +167,7 @@ func (c *command) credentialStatus(o *objects.Object, login string) credentialSt
 		Secret:           credentialRef{o.GetNamespace(), o.GetName(), login}.secret(o),
 		ValidUntil:       entry.ValidUntil,
 		Expired:          entry.ValidUntil != nil && !entry.ValidUntil.After(c.Now()),
-		rotation:         ptr.Deref(entry.Rotation, v1alpha1.TenantRotation{}),
+		rotationSpec:     ptr.Deref(entry.Rotation, v1alpha1.TenantRotation{}),
 	}
 }
 
