@@ -31,10 +31,11 @@ var (
 		string(xpv2.ReasonReconcileError), string(postgresqlv1alpha1.ReasonCredentialNotReady), string(postgresqlv1alpha1.ReasonSecretNotReady),
 		string(postgresqlv1alpha1.ReasonConfigNotReady), string(oncallv1alpha1.ReasonServerNotFound),
 	}, waiting...)
-	// summaries are the conditions that repeat the reason of another one.
+	// summaries are the condition types that repeat the reason of an object's most important problem.
 	summaries = []string{v1alpha1.TypeAvailable, string(secretsv1alpha1.TypeSatisfied), objects.Ready}
 )
 
+// waits reports whether the problem is only a step in progress, and not a failure.
 func (p problem) waits() bool { return slices.Contains(waiting, p.Reason) }
 
 // rootCause searches the object and its composed resources for the condition that best explains why
@@ -48,16 +49,16 @@ func rootCause(o *objects.Object) problem {
 		return own // Crossplane cannot compose it, so its composed resources are not the cause.
 	}
 	causes := composedCauses(o)
-	// A composite resource often copies the condition of a composed resource. Prefer the exact copy,
-	// then the same reason, then any problem if the object's own reason says little.
-	for _, isSource := range []func(problem) bool{
-		func(p problem) bool { return p.Reason == own.Reason && p.Message == own.Message },
-		func(p problem) bool { return p.Reason == own.Reason },
-		func(problem) bool { return slices.Contains(indirect, own.Reason) },
-	} {
-		if i := slices.IndexFunc(causes, isSource); i >= 0 {
-			return causes[i]
-		}
+	// A composite resource often copies the condition of a composed resource. Find the original.
+	sameReason := slices.DeleteFunc(slices.Clone(causes), func(p problem) bool { return p.Reason != own.Reason })
+	if i := slices.IndexFunc(sameReason, func(p problem) bool { return p.Message == own.Message }); i >= 0 {
+		return sameReason[i]
+	}
+	if len(sameReason) > 0 {
+		return sameReason[0]
+	}
+	if len(causes) > 0 && slices.Contains(indirect, own.Reason) {
+		return causes[0]
 	}
 	return own
 }
@@ -68,7 +69,8 @@ func composedCauses(o *objects.Object) []problem {
 	var causes, inUse []problem
 	for _, composed := range o.Composed {
 		p := rootCause(composed)
-		if healthy := composed.IsReady() && composed.GetDeletionTimestamp() == nil; healthy || p.waits() {
+		healthy := composed.IsReady() && composed.GetDeletionTimestamp() == nil
+		if healthy || p.waits() {
 			continue
 		}
 		if p.Reason == string(postgresqlv1alpha1.ReasonInUse) {
@@ -83,17 +85,8 @@ func composedCauses(o *objects.Object) []problem {
 // ownProblem returns the object's first condition that reports a failure, or else the first one
 // that waits.
 func ownProblem(o *objects.Object) problem {
-	conditions := append([]metav1.Condition{o.Condition(objects.Ready), o.Condition(objects.Synced)}, o.Conditions()...)
-	if o.IsComposite() {
-		// Synced comes first, because the other conditions are stale while it is False. The function has
-		// put the most important of them into the summaries.
-		conditions = []metav1.Condition{o.Condition(objects.Synced)}
-		for _, t := range summaries {
-			conditions = append(conditions, o.Condition(t))
-		}
-	}
 	firstWaiting := problem{object: o}
-	for _, c := range conditions {
+	for _, c := range conditionsByPriority(o) {
 		if c.Type == "" || c.Status == metav1.ConditionTrue {
 			continue
 		}
@@ -108,14 +101,29 @@ func ownProblem(o *objects.Object) problem {
 	return firstWaiting
 }
 
-// specific returns the condition that a summary such as Available repeats, or the condition itself.
-func (p problem) specific() metav1.Condition {
+// conditionsByPriority returns the conditions that can explain a problem, the best first. One that
+// the object lacks has an empty type.
+func conditionsByPriority(o *objects.Object) []metav1.Condition {
+	if !o.IsComposite() {
+		return append([]metav1.Condition{o.Condition(objects.Ready), o.Condition(objects.Synced)}, o.Conditions()...)
+	}
+	// Synced comes first, because the other conditions are stale while it is False.
+	conditions := []metav1.Condition{o.Condition(objects.Synced)}
+	for _, t := range summaries {
+		conditions = append(conditions, o.Condition(t))
+	}
+	return conditions
+}
+
+// conditionType returns the problem's condition type. For a summary such as Available, it returns
+// the type of the condition that the summary repeats.
+func (p problem) conditionType() string {
 	for _, c := range p.object.Conditions() {
 		if c.Status != metav1.ConditionTrue && c.Reason == p.Reason && !slices.Contains(summaries, c.Type) {
-			return c
+			return c.Type
 		}
 	}
-	return p.Condition
+	return p.Type
 }
 
 // ofConfig returns the problem of the provider config that the object uses. It returns p if the

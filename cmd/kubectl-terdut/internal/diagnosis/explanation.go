@@ -101,9 +101,13 @@ func Reason(o *objects.Object) string {
 // warning returns a condition that needs attention although the object is Ready. If there is none,
 // the problem has no reason.
 func warning(o *objects.Object) problem {
+	if !o.IsComposite() {
+		return problem{object: o}
+	}
 	for _, t := range []string{v1alpha1.TypeDatabaseCredentialCurrent, v1alpha1.TypeAccessReady, v1alpha1.TypeLoginsReady,
 		string(secretsv1alpha1.TypeWorkloadsCurrent)} {
-		if p := (problem{o, o.Condition(t)}); o.IsComposite() && p.Status != metav1.ConditionTrue && !p.waits() {
+		p := problem{o, o.Condition(t)}
+		if exists := p.Type != ""; exists && p.Status != metav1.ConditionTrue && !p.waits() {
 			return p
 		}
 	}
@@ -128,31 +132,38 @@ func since(o *objects.Object, p problem) *metav1.Time {
 	return nil
 }
 
-// advise sets what the problem means and what to do, from the catalogue of reasons.
+// advise sets what the problem means and what to do.
 func (x *Explanation) advise(p problem) {
-	table := p.object.Reasons()
-	advice, ok := table.Find(p.specific().Type, p.Reason)
-	if !ok { // The catalogue lacks kinds such as Deployment. Use the entry of the explained object.
-		table = x.object.Reasons()
-		advice, _ = table.Find(ownProblem(x.object).specific().Type, p.Reason)
-	}
-	if p.Reason == "" {
-		advice = reasons.Entry{
-			Meaning: "Crossplane has not processed it yet", Action: "check that Crossplane and the functions run", Command: "kubectl get providers.pkg,functions.pkg",
-		}
-	}
-	x.URL = reasons.Page(cmp.Or(advice.Link, "reference/reasons.md#"+table.Anchor()))
-	x.Command = expand(cmp.Or(advice.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
 	inProgress := p.waits() && !x.deleting
-	switch {
-	case inProgress && x.age > gracePeriod: // The step is stuck.
-		x.URL = reasons.Page("operations/troubleshooting.md#everything-waits")
-	case inProgress:
-		advice = reasons.Entry{Meaning: "a step is still in progress", Action: "wait. This usually takes less than a minute"}
+	if inProgress && x.age <= gracePeriod {
+		x.Meaning, x.Action = "a step is still in progress", "wait. This usually takes less than a minute"
 		x.Command = expand("kubectl -n NAMESPACE wait --for=condition=Ready --timeout=5m KIND/NAME", x.object, x.object)
-		x.URL = ""
+		return
 	}
+	advice, table := x.lookUp(p)
 	x.Meaning, x.Action = strings.ReplaceAll(advice.Meaning, "`", ""), strings.ReplaceAll(advice.Action, "`", "")
+	x.Command = expand(cmp.Or(advice.Command, "kubectl -n NAMESPACE describe KIND NAME"), x.object, p.object)
+	if inProgress { // For longer than the grace period, so the step is stuck.
+		x.URL = reasons.Page("operations/troubleshooting.md#everything-waits")
+	} else {
+		x.URL = reasons.Page(cmp.Or(advice.Link, "reference/reasons.md#"+table.Anchor()))
+	}
+}
+
+// lookUp returns the advice for a problem from the catalogue of reasons, and the table that it is in.
+// The catalogue has a table for each kind.
+func (x *Explanation) lookUp(p problem) (reasons.Entry, *reasons.Table) {
+	if p.Reason == "" {
+		return reasons.Entry{
+			Meaning: "Crossplane has not processed it yet", Action: "check that Crossplane and the functions run", Command: "kubectl get providers.pkg,functions.pkg",
+		}, x.object.Reasons()
+	}
+	if advice, ok := p.object.Reasons().Find(p.conditionType(), p.Reason); ok {
+		return advice, p.object.Reasons()
+	}
+	// The catalogue lacks kinds such as Deployment. Use the table of the explained object.
+	advice, _ := x.object.Reasons().Find(ownProblem(x.object).conditionType(), p.Reason)
+	return advice, x.object.Reasons()
 }
 
 // placeholder matches the words of a command that stand for a name.

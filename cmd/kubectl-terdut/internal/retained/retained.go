@@ -75,6 +75,9 @@ type Finder struct {
 
 var errNotRetained = errors.New("it is not retained any more")
 
+// onlyMarked, which is nil, makes Instance.Retained list only the data that is marked as retained.
+var onlyMarked postgresql.Existing
+
 // List returns everything that deleted objects of this cluster left behind.
 func (f *Finder) List(ctx context.Context) ([]Item, error) {
 	system, err := objects.Get(ctx, f.Kube, corev1.SchemeGroupVersion.WithKind("Namespace"), "", metav1.NamespaceSystem)
@@ -141,7 +144,7 @@ func (f *Finder) databases(ctx context.Context) ([]Item, error) {
 	defer server.Close() // This only closes the connections. Remove opens new ones.
 	existing := f.existingUIDs
 	if f.restoredCopy {
-		existing = nil // Retained then returns only what is marked.
+		existing = onlyMarked
 	}
 	retained, err := server.Retained(ctx, f.controlPlane, existing)
 	if err != nil {
@@ -166,33 +169,33 @@ func (f *Finder) databases(ctx context.Context) ([]Item, error) {
 	return out, nil
 }
 
-// drop drops a retained database and its roles.
+// drop removes an item of the kind Database, Import or Role.
 func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgresql.RetainedDatabase) (roleKept bool, err error) {
 	// The owner can have taken it back in the meantime, with a new managed resource.
-	same := func(current postgresql.RetainedDatabase) bool {
-		return current.Names == r.Names && current.Owner == r.Owner
+	marked, err := server.Retained(ctx, f.controlPlane, onlyMarked)
+	if err != nil {
+		return false, err
 	}
-	if current, err := server.Retained(ctx, f.controlPlane, nil); err != nil || !slices.ContainsFunc(current, same) {
-		return false, cmp.Or(err, errNotRetained)
+	if !slices.ContainsFunc(marked, func(m postgresql.RetainedDatabase) bool { return m.Names == r.Names && m.Owner == r.Owner }) {
+		return false, errNotRetained
 	}
-	// A reservation has the names that the provider recorded for an owner. Second is the other
-	// login role of a password rotation, if there is one.
-	reservation := postgresql.Reservation{Names: postgresql.Names{Database: cmp.Or(r.Database, r.Role), Role: r.Role, Second: r.Second}, Owner: r.Owner}
-	if r.Database != "" && !r.Imported {
+	// A reservation has the names that the provider recorded for an owning object: a database, its
+	// role, and optionally a second login role for password rotations.
+	reservation := postgresql.Reservation{Names: r.Names, Owner: r.Owner}
+	toDrop := reservation.Logins() // The second login, if there is one, and then the role.
+	switch {
+	case r.Database == "": // KindRole
+		toDrop[0].Database = r.Role // A placeholder: the client requires a valid database name.
+	case r.Imported: // KindImport
+		toDrop = slices.DeleteFunc(toDrop, func(login postgresql.Reservation) bool { return login.Role == r.Role })
+	default: // KindDatabase
 		const terminateSessions = false // An open session means that the database is still in use.
 		if err := server.DropDatabase(ctx, reservation, terminateSessions); err != nil {
 			return false, err
 		}
 	}
-	for _, role := range []postgresql.Reservation{reservation.SecondLogin(), reservation} {
-		if role.Role == "" {
-			continue
-		}
-		if r.Imported && role.Role == r.Role {
-			_, _ = fmt.Fprintf(f.Out, "Database %q and role %q stay, because the provider did not create them.\n", r.Database, r.Role)
-			return roleKept, server.Unregister(ctx, reservation)
-		}
-		kept, err := server.DropRole(ctx, role)
+	for _, login := range toDrop {
+		kept, err := server.DropRole(ctx, login)
 		if err != nil {
 			return false, err
 		}
@@ -200,6 +203,10 @@ func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgr
 			roleKept = true
 			_, _ = fmt.Fprintln(f.Out, kept)
 		}
+	}
+	if r.Imported {
+		_, _ = fmt.Fprintf(f.Out, "Database %q and role %q stay, because the provider did not create them.\n", r.Database, r.Role)
+		return roleKept, server.Unregister(ctx, reservation)
 	}
 	return roleKept, nil
 }

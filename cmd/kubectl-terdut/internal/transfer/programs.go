@@ -113,7 +113,8 @@ func (d *dump) fail(ctx context.Context, err error) error {
 }
 
 // restore runs the pipeline pg_dump | pg_restore | psql, without the objects that the target already
-// has. psql first runs compare.sql, which lets the transaction commit only with the given row counts.
+// has. psql first runs compare.sql, which begins the transaction and creates a deferred trigger. At
+// COMMIT, the trigger fails unless each table has the number of rows in counts.
 func (c *Copy) restore(ctx context.Context, d *dump, existing []string, counts map[string]int64) error {
 	dir, err := os.MkdirTemp("", "terdut-copy-")
 	if err != nil {
@@ -121,6 +122,8 @@ func (c *Copy) restore(ctx context.Context, d *dump, existing []string, counts m
 	}
 	defer os.RemoveAll(dir)
 	list, compare := filepath.Join(dir, "list"), filepath.Join(dir, "compare.sql")
+	// compare.sql reads two psql variables: tables is a query for the names of all tables, and counts
+	// is JSON in hexadecimal, so that table names need no quoting.
 	countsJSON, err := json.Marshal(counts)
 	if err := errors.Join(err,
 		os.WriteFile(list, []byte(selectEntries(d.contents, existing)), 0o600),
@@ -172,11 +175,12 @@ func selectEntries(contents string, existing []string) string {
 	skipped := map[string]bool{}
 	for _, match := range entry.FindAllStringSubmatch(contents, -1) {
 		id, catalogID, description, dependency := match[1], match[2], match[3], match[4]
-		// The schema public often has no entry, so its comment has no dependency.
-		commentOnSkipped := strings.HasPrefix(description, "COMMENT ") && skipped[dependency] || strings.HasPrefix(description, "COMMENT - SCHEMA public ")
+		commentOnSkipped := strings.HasPrefix(description, "COMMENT ") && skipped[dependency]
+		// The target already has the schema public, but the dump often has no entry for it to skip.
+		commentOnPublic := strings.HasPrefix(description, "COMMENT - SCHEMA public ")
 		if slices.Contains(existing, catalogID) {
 			skipped[id] = true
-		} else if !commentOnSkipped {
+		} else if !commentOnSkipped && !commentOnPublic {
 			selected.WriteString(id + "\n")
 		}
 	}
