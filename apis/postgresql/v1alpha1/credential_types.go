@@ -33,8 +33,9 @@ type SecondLogin struct {
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="overlap must not be negative"
 	Overlap *metav1.Duration `json:"overlap,omitempty"`
-	// LeakedAt revokes both roles, if it is later than the last value. The next password counts only
-	// with the same time: in rotation.leakedAt of its BaoSecret, or in the key leakedAt of its Secret.
+	// LeakedAt reports a leak: a later time than before makes the provider revoke both roles. It then
+	// applies a new password only if its source has this same time: in rotation.leakedAt of the
+	// BaoSecret, or in the key leakedAt of the Secret.
 	// +optional
 	LeakedAt *metav1.Time `json:"leakedAt,omitempty"`
 }
@@ -44,15 +45,15 @@ func (s *SecondLogin) KeepsUsername() bool {
 	return s != nil && s.Overlap != nil && s.Overlap.Duration == 0
 }
 
-// RotationDefaults say how long the previous credential works after a rotation without an overlap.
+// RotationDefaults say how long the previous login works when secondLogin.overlap is not set.
 //
 // +kubebuilder:validation:XValidation:rule="duration(self.minOverlap) >= duration('1s') && duration(self.minOverlap) <= duration(self.maxOverlap)",message="minOverlap must be from 1s to maxOverlap"
 type RotationDefaults struct {
-	// MinOverlap is how long it works in any case. After that, it ends when it is unused.
+	// MinOverlap is how long the previous login always works. After that, it ends once it is unused.
 	// +optional
 	// +kubebuilder:default="24h"
 	MinOverlap metav1.Duration `json:"minOverlap,omitzero"`
-	// MaxOverlap is how long it works while it is in use.
+	// MaxOverlap is when the previous login ends, even if it is still in use.
 	// +optional
 	// +kubebuilder:default="168h"
 	MaxOverlap metav1.Duration `json:"maxOverlap,omitzero"`
@@ -97,7 +98,8 @@ type PreviousLogin struct {
 	// ValidUntil is when the login ends, even if it is in use. It is set when the overlap begins.
 	// +optional
 	ValidUntil *metav1.Time `json:"validUntil,omitempty"`
-	// KeptUntil is set for the default overlap. After this time, the login ends when it is unused.
+	// KeptUntil is the end of minOverlap. After this time, the login ends once it is unused. It is
+	// set only when secondLogin.overlap is not.
 	// +optional
 	KeptUntil *metav1.Time `json:"keptUntil,omitempty"`
 	// Users are up to five Pods and five clients that use the login now.
@@ -111,7 +113,8 @@ type PreviousLogin struct {
 	// LastUsedTime is approximately when the provider last saw a session.
 	// +optional
 	LastUsedTime *metav1.Time `json:"lastUsedTime,omitempty"`
-	// Overdue is true if the login is in use after half of the overlap, or of its minimum.
+	// Overdue is true if the login is still in use after half of secondLogin.overlap. When that is
+	// not set, half of minOverlap applies.
 	// +optional
 	Overdue bool `json:"overdue,omitempty"`
 }

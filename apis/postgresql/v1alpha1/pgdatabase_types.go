@@ -54,11 +54,15 @@ type Owner struct {
 }
 
 // An Import says what happens to the password of an owner role that the provider did not create.
+// There are three modes:
+//   - No option: the new credential is for the second login, and the old password keeps working.
+//   - revokeOldPassword: the old password stops working once the new credential is delivered.
+//   - passwordFrom: the owner role and its old password become the first credential.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.passwordFrom) || !has(self.revokeOldPassword) || !self.revokeOldPassword",message="passwordFrom keeps the old password: to end it, rotate it"
 type Import struct {
 	// PasswordFrom selects a key of a Secret of this namespace with the role's current password, for
-	// applications with a fixed user name. It is used once, after a login with it has succeeded.
+	// applications with a fixed user name. The provider tests it, and a Tenant then copies it once.
 	// +optional
 	PasswordFrom *commonv1alpha1.LocalSecretKeySelector `json:"passwordFrom,omitempty"`
 	// RevokeOldPassword ends the role's old password and its sessions, as soon as the Secret has the
@@ -67,9 +71,11 @@ type Import struct {
 	RevokeOldPassword bool `json:"revokeOldPassword,omitempty"`
 }
 
-// An ImportObservation describes the credential that leaves the old password working.
+// An ImportObservation tells a composition which first credential to issue for an imported
+// database, so that the owner role's old password keeps working.
 type ImportObservation struct {
-	// Username that the credential must have.
+	// Username for the credential: the second login, or the owner role if there is no second login
+	// or import.passwordFrom is set.
 	Username string `json:"username"`
 	// PasswordFrom is import.passwordFrom, after a login with it has succeeded.
 	// +optional
@@ -144,8 +150,9 @@ type PGDatabaseParameters struct {
 	// allow the import. Without this field, the owner role keeps its password and connection limit.
 	// +optional
 	Import *Import `json:"import,omitempty"`
-	// RestrictNames allows only new names of the database and its roles that no other namespace can
-	// have, such as shop_orders in namespace shop. Set it in compositions whose users choose the names.
+	// RestrictNames requires that a new database or owner role has the default name of a Tenant, or
+	// begins with the namespace and an underscore, such as shop_orders. Existing ones are exempt. Set
+	// it in compositions whose users choose the names.
 	// +optional
 	RestrictNames bool `json:"restrictNames,omitempty"`
 	// Extensions to install. The provider installs them with the privileges of the owner. If an

@@ -68,7 +68,16 @@ type Template struct {
 
 // An Adoption is an administrator's permission to take over existing databases and their roles.
 //
-// +kubebuilder:validation:XValidation:rule="self.from.matches('^(Retained|(ControlPlane|Server)/.+|Original/[0-9-]{10}T[0-9:]{8}Z)$') ? self.database == '*' && !has(self.to) && !has(self.recreate) : self.database != '*' && has(self.to)",message="set database, from and to, or only from with Retained, ControlPlane/UID, Original/TIME or Server/ID"
+// For one database, it names the recorded owner (a UID, or Unregistered) and the new owner:
+// {database: orders, from: Unregistered, to: shop/orders}. For all databases, it has only from:
+//   - Retained: a new object gets what a deleted object with the same name left behind.
+//   - ControlPlane/UID: an object replaces the one with the same name in that previous cluster.
+//   - Original/TIME: this cluster, restored from a backup, replaces the one last active at TIME.
+//   - Server/ID: the provider accepts this upgrade or restore of the server.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.to) == (self.database != '*')",message="set both database and to, or neither"
+// +kubebuilder:validation:XValidation:rule="has(self.to) != self.from.matches('^(Retained|(ControlPlane|Server)/.+|Original/[0-9-]{10}T[0-9:]{8}Z)$')",message="set database, from and to, or only from with Retained, ControlPlane/UID, Original/TIME or Server/ID"
+// +kubebuilder:validation:XValidation:rule="has(self.to) || !has(self.recreate)",message="recreate requires database and to"
 type Adoption struct {
 	// Database to take over. Default: all.
 	// +optional
