@@ -117,7 +117,7 @@ func TestAdoptionDisablesUnlistedLogins(t *testing.T) {
 		change(t, r.cluster, l, func(l *v1alpha1.PGLogin) { l.Finalizers = nil })
 		r.delete(t, l)
 	}
-	execute(t, "terdut", "UPDATE terdut_registry.object SET owner_uid = 'earlier', owner_name = 'returns', state = 'retained' WHERE name LIKE 'shop_returns%'")
+	execute(t, "terdut", "UPDATE terdut_registry.object SET owner_uid = 'departed', owner_name = 'returns', state = 'retained' WHERE name LIKE 'shop_returns%'")
 
 	tenant := &composites.Tenant{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "returns"}}
 	tenant.Spec.Logins = []composites.TenantLogin{{Name: "listed"}}
@@ -131,7 +131,7 @@ func TestAdoptionDisablesUnlistedLogins(t *testing.T) {
 	}
 	change(t, r.cluster, &v1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, func(pc *v1alpha1.ClusterProviderConfig) {
 		pc.Spec.Adoptions = []v1alpha1.Adoption{{Database: r.db.Name}}
-		pc.Spec.Adoptions[0].From, pc.Spec.Adoptions[0].To = "earlier", "shop/returns"
+		pc.Spec.Adoptions[0].From, pc.Spec.Adoptions[0].To = "departed", "shop/returns"
 	})
 	change(t, r.cluster, r.db, func(db *v1alpha1.PGDatabase) {
 		db.OwnerReferences, db.Spec.ForProvider.LoginCheck = []metav1.OwnerReference{*metav1.NewControllerRef(composite, composite.GroupVersionKind())}, nil
