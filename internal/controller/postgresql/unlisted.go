@@ -22,7 +22,7 @@ import (
 // This file disables unlisted logins: additional logins that have a role on the server, but neither an
 // entry in spec.logins of their Tenant nor a PGLogin. They appear after a restore of the server or the
 // cluster, and when a Tenant adopts a retained database with fewer logins. The probe of a provider
-// config checks all databases each minute, and the update of a PGDatabase checks its own.
+// config checks all databases each minute, and a PGDatabase checks its own before it becomes Ready.
 
 // maxUnlisted limits the size of the status.
 const maxUnlisted = 100
@@ -65,6 +65,17 @@ func (c LoginChecker) DisableUnlisted(
 		}
 	}
 	return found[:min(len(found), maxUnlisted)], err
+}
+
+// DisableUnlistedOf revokes the unlisted logins of one PGDatabase. It fails if one may still have access.
+func (c LoginChecker) DisableUnlistedOf(ctx context.Context, i *postgresql.Instance, db *v1alpha1.PGDatabase) error {
+	found, err := c.DisableUnlisted(ctx, i, func(other *v1alpha1.PGDatabase) bool { return other.UID == db.UID })
+	for _, login := range found {
+		if login.Error != "" {
+			err = errors.Join(err, errors.New(login.Error))
+		}
+	}
+	return err
 }
 
 // hasPGLogin reports whether one of the PGLogins manages the login, and so ends its access when needed.

@@ -46,11 +46,12 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	if err := e.revoke(ctx, mg, f); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
+	if row := f.Server.DatabaseRow; row != nil && row.Owner != f.Reservation.Owner {
+		// The database can have logins of an earlier spec. Observe disables them before it reports Ready again.
+		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "the database is being adopted"))
+	}
 	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
 		return e.failStep(mg, v1alpha1.TypePreflightPassed, err)
-	}
-	if created(f.Server) { // An adopted or restored database can have logins of an earlier spec.
-		e.disableUnlisted(ctx)
 	}
 	if err := e.applyOwnerRole(ctx, mg, f); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)

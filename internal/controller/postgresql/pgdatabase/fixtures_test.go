@@ -282,7 +282,10 @@ func newExternal(t *testing.T, s *fakeServer, objects ...client.Object) *externa
 	offered := []v1alpha1.Template{{Name: "busy", Database: "busy"}, {Name: "idle", Database: "idle"}}
 	c := &role.Connector{Options: o, Kube: kube, Live: kube, Owners: owner.NewResolver(kube), Recorder: &recorder{}}
 	cfg := &connect.PostgresConfig{Object: pc, Server: v1alpha1.ServerSpec{Host: "db.example", Port: 5432, SSLMode: "verify-full", Templates: offered}}
-	return &external{Client: c.NewClient(cfg, s, postgresql.Names{Database: "orders", Role: "shop"}), instance: s, disableUnlisted: func(context.Context) {}}
+	return &external{
+		Client: c.NewClient(cfg, s, postgresql.Names{Database: "orders", Role: "shop"}), instance: s,
+		disableUnlisted: func(context.Context) error { return nil },
+	}
 }
 
 // controlled sets a composite with the uid tenant as the controller.

@@ -10,6 +10,8 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
@@ -45,7 +47,20 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 		return e.observeError(mg, err)
 	}
 	f.specBlocked = plan.Blocked
+	e.disableUnlistedBeforeReady(ctx, mg, plan)
 	return e.reportPlan(mg, f, plan), nil
+}
+
+// disableUnlistedBeforeReady ends the logins that the Tenant does not list, if the plan makes the database
+// Ready. A failure only withholds Ready, so the next Observe tries again and rotations continue.
+func (e *external) disableUnlistedBeforeReady(ctx context.Context, mg *v1alpha1.PGDatabase, plan *role.Plan) {
+	ready := slices.IndexFunc(plan.Conditions, xpv2.Available().Equal)
+	if ready < 0 || role.IsTrue(mg, xpv2.TypeReady) {
+		return
+	}
+	if err := e.disableUnlisted(ctx); err != nil {
+		plan.Conditions[ready] = setup.NotReady(v1alpha1.ReasonPending, "a login that the Tenant does not list may still work: "+err.Error())
+	}
 }
 
 // observeError returns the result of an Observe that has failed. It hides the error if a leak or the end

@@ -81,9 +81,7 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGDatabase) (manag
 	logins := group.LoginChecker{Kube: c.Kube, Live: c.Live, ControlPlane: c.ControlPlane}
 	return &external{
 		Client: c.NewClient(cfg, instance, role.NamesOf(mg)), instance: instance, consumer: c.consumerOf(ctx, mg, cfg), usage: c.meter.Report(mg),
-		disableUnlisted: func(ctx context.Context) { // Best effort: the probe of the provider config repeats it, and reports.
-			_, _ = logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool { return db.UID == mg.UID })
-		},
+		disableUnlisted: func(ctx context.Context) error { return logins.DisableUnlistedOf(ctx, instance, mg) },
 	}, nil
 }
 
@@ -128,7 +126,7 @@ type external struct {
 	consumer v1alpha1.ConsumerObservation
 	usage    *v1alpha1.UsageObservation
 	// disableUnlisted revokes the additional logins of the database that its Tenant does not list.
-	disableUnlisted func(context.Context)
+	disableUnlisted func(context.Context) error
 	// facts are those of the last Observe.
 	facts *facts
 	// extensionError is set by Update if the server has no update path for an extension. The Observe
