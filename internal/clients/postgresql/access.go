@@ -65,8 +65,8 @@ func (f *Facts) Exceeds(a Access) bool {
 // EnsureLogin reserves the role, which is an additional login of the reserved database, and creates
 // or updates it. It then changes the privileges that differ from the spec.
 //
-// Open sessions and transactions keep their privileges, so a login that loses some must be revoked
-// first. It gets LOGIN back only after it has lost them.
+// Open sessions and transactions keep their privileges, so the caller must call Revoke first for a login
+// that loses some. It gets LOGIN back only after it has lost them.
 //
 // Grants run in a session that logged in with the credential of the owner, like extensions do.
 func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpec, owner Credential) error {
@@ -124,7 +124,7 @@ func (s *session) leaveOwner(ctx context.Context, f *Facts, owner string) error 
 	if err != nil {
 		return err
 	}
-	if m.exists && f.Role.HasAccess() {
+	if m.exists && f.Role.HasAccess() { // It has LOGIN or a session, so the caller has not revoked it yet.
 		return errorf(ErrInUse, "role %q still has the access of the owner", role)
 	}
 	err = s.apply(ctx, role,
@@ -177,13 +177,13 @@ type AccessCheck struct {
 const closedSchemaSQL = `SELECT nspname FROM pg_namespace
 	WHERE nspname !~ '^pg_' AND has_schema_privilege($2::name, oid, 'CREATE') AND NOT has_schema_privilege($1::name, oid, 'USAGE') ORDER BY 1 LIMIT 1`
 
-// excessSQL describes the objects that the roles $1 own, and their effective privileges beyond the
-// wanted ones. It ignores the objects of administrators, which include those of the system and of
-// most extensions. It also ignores large objects and default privileges, which every role can own.
+// excessSQL describes the objects that the roles $1 own, and their effective privileges beyond the wanted
+// object types $2 and privileges $3. It ignores the objects of administrators, which include those of the
+// system and of most extensions. Every role can own large objects and default privileges, so they do not count.
 const excessSQL = `WITH logins AS (SELECT oid FROM pg_roles WHERE rolname = ANY($1::text[])),
-	roles AS (SELECT DISTINCT r.oid FROM pg_roles r, logins l WHERE pg_has_role(l.oid, r.oid, 'MEMBER')),
+	roles AS (SELECT DISTINCT r.oid FROM pg_roles r, logins l WHERE pg_has_role(l.oid, r.oid, 'MEMBER')), -- The logins and their groups.
 	db AS (SELECT oid, datname, datdba FROM pg_database WHERE datname = current_database()),
-	effective (type, name, owner, privilege) AS (
+	effective (type, name, owner, privilege) AS ( -- What these roles can do, also through PUBLIC.
 		SELECT 'DATABASE', quote_ident(datname), datdba, 'CREATE' FROM db, roles r WHERE has_database_privilege(r.oid, db.oid, 'CREATE')
 		UNION SELECT 'SCHEMA', quote_ident(nspname), nspowner, 'CREATE' FROM pg_namespace n, roles r WHERE has_schema_privilege(r.oid, n.oid, 'CREATE')
 		UNION SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%s.%I', relnamespace::regnamespace, relname), relowner, p
@@ -263,13 +263,10 @@ func (s *session) setRole(ctx context.Context, owner string) error {
 	return s.call(ctx, OpLogin, s.database, "SELECT set_config('role', $1, false)", owner)
 }
 
-// accessSQL compares the explicit privileges of a role with the desired ones. It returns the
-// necessary changes, with up to 500 objects each. It ignores objects that the owner of the database
-// cannot grant, and privileges that others have granted. Functions only matter when a login loses
-// its access, because no access includes privileges for them. REVOKE for a table includes its
-// columns. It takes the role ($1), the owner role ($2) and Access.pairs ($3, $4). An object without
-// a name stands for the default privileges of future objects.
-const accessSQL = `WITH wanted AS (SELECT * FROM unnest($3::text[], $4::text[]) w (type, privilege)),
+// accessSQL returns the changes that give role $1 the wanted explicit privileges. $3 and $4 are pairs of
+// object type and privilege. They are empty if the role loses all access. It ignores objects that the
+// owner role $2 cannot grant, and privileges that others have granted.
+const accessSQL = `WITH pairs AS (SELECT * FROM unnest($3::text[], $4::text[]) w (type, privilege)),
 	objects (type, name, acl) AS (
 		SELECT 'DATABASE', quote_ident(datname), datacl FROM pg_database WHERE datname = current_database()
 		UNION ALL SELECT 'SCHEMA', quote_ident(nspname), nspacl FROM pg_namespace
@@ -277,25 +274,28 @@ const accessSQL = `WITH wanted AS (SELECT * FROM unnest($3::text[], $4::text[]) 
 		UNION ALL SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%I.%I', nspname, relname), relacl
 			FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
 			WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, relowner, 'USAGE')
+		-- No access includes functions, so they only matter without pairs.
 		UNION ALL SELECT 'ROUTINE', format('%I.%I(%s)', nspname, proname, pg_get_function_identity_arguments(p.oid)), proacl
 			FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
 			WHERE cardinality($3::text[]) = 0 AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, proowner, 'USAGE')
+		-- An empty name stands for the default privileges of future objects.
 		UNION ALL SELECT t.type, '', (SELECT defaclacl FROM pg_default_acl JOIN pg_roles r ON r.oid = defaclrole
 				WHERE rolname = $2::name AND defaclnamespace = 0 AND defaclobjtype = t.code)
 			FROM (VALUES ('TABLE', 'r'::"char"), ('SEQUENCE', 'S'), ('SCHEMA', 'n')) t (type, code)),
-	has AS (SELECT type, name, privilege_type AS privilege FROM objects, aclexplode(acl) a JOIN pg_roles r ON r.oid = a.grantee
+	granted AS (SELECT type, name, privilege_type AS privilege FROM objects, aclexplode(acl) a JOIN pg_roles r ON r.oid = a.grantee
 		WHERE rolname = $1::name AND pg_has_role($2::name, a.grantor, 'USAGE')),
-	columns AS (SELECT 'TABLE', format('%I.%I', nspname, relname), privilege_type
+	granted_on_columns AS (SELECT 'TABLE', format('%I.%I', nspname, relname), privilege_type -- REVOKE for a table includes its columns.
 		FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace,
 			aclexplode(attacl) a JOIN pg_roles r ON r.oid = a.grantee
 		WHERE attacl IS NOT NULL AND rolname = $1::name AND pg_has_role($2::name, a.grantor, 'USAGE')),
-	wants AS (SELECT type, name, privilege FROM objects JOIN wanted USING (type)),
+	wanted AS (SELECT type, name, privilege FROM objects JOIN pairs USING (type)),
 	changes AS (
-		SELECT 'GRANT' AS verb, * FROM (TABLE wants EXCEPT TABLE has) g
-		UNION ALL SELECT 'REVOKE', * FROM ((TABLE has UNION TABLE columns) EXCEPT TABLE wants) r),
-	by_object AS (SELECT verb, type, name, string_agg(privilege, ', ' ORDER BY privilege) AS privileges, row_number() OVER (ORDER BY name) / 500 AS part
+		SELECT 'GRANT' AS verb, * FROM (TABLE wanted EXCEPT TABLE granted) g
+		UNION ALL SELECT 'REVOKE', * FROM ((TABLE granted UNION TABLE granted_on_columns) EXCEPT TABLE wanted) r),
+	by_object AS (SELECT verb, type, name, string_agg(privilege, ', ' ORDER BY privilege) AS privileges, row_number() OVER (ORDER BY name) / 500 AS batch
 		FROM changes GROUP BY verb, type, name)
-	SELECT verb, type, privileges, string_agg(name, ', ' ORDER BY name) FROM by_object GROUP BY verb, type, privileges, name = '', part ORDER BY 1 DESC, 2, 3`
+	-- A row is one statement: for up to 500 objects, or for default privileges.
+	SELECT verb, type, privileges, string_agg(name, ', ' ORDER BY name) FROM by_object GROUP BY verb, type, privileges, name = '', batch ORDER BY 1 DESC, 2, 3`
 
 // accessChanges returns the statements that a login needs to have the access of the spec. Without
 // an access, it returns those that revoke everything.

@@ -125,7 +125,7 @@ func TestInstanceFull(t *testing.T) {
 		ctx := testContext(t)
 		c := reservation("one connection")
 		one := open(t, pg.managers[admins], func(c *Config) { c.MaxConnections = 1 })
-		s, err := one.acquire(ctx, tenant, Credential{one.cfg.Username, one.cfg.Password}, "postgres")
+		s, err := one.acquire(ctx, managerInTenant, Credential{one.cfg.Username, one.cfg.Password}, "postgres")
 		must(t, "acquire", err)
 		short, cancel := context.WithTimeout(ctx, 10*time.Millisecond)
 		defer cancel()

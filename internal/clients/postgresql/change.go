@@ -17,19 +17,20 @@ type Change struct {
 	OtherServer bool
 }
 
-// changedSQL selects the registry rows whose object has a new identity on the server $1. It leaves out
-// roles with special privileges, and databases that do not belong to their registered role. It includes
-// retained objects that were dropped, so that their names stay free.
+// changedSQL selects the registry rows whose object has a new identity on the server $1, if it is safe to
+// accept that. An identity is empty if a server hides it, and then only the OID counts.
 const changedSQL = `WITH changed AS (
-		SELECT o.kind, o.name, found.* FROM ` + registryTable + ` o
-		LEFT JOIN pg_roles r ON o.kind = 'role' AND r.rolname = o.name
-		LEFT JOIN pg_database d ON o.kind = 'database' AND d.datname = o.name
-		LEFT JOIN ` + registryTable + ` dba ON dba.kind = 'role' AND dba.name = pg_get_userbyid(d.datdba)
-		CROSS JOIN LATERAL (SELECT coalesce(r.oid, d.oid) AS oid, $1 <> '' AND o.server_identity NOT IN ('', $1) AS other_server) found
-		WHERE o.oid IS NOT NULL AND (found.other_server OR found.oid <> o.oid) AND CASE
-			WHEN found.oid IS NULL THEN o.state = 'retained'
-			WHEN o.kind = 'role' THEN NOT (r.rolsuper OR r.rolcreatedb OR r.rolcreaterole OR r.rolreplication OR r.rolbypassrls)
-			ELSE dba.owner_uid = o.owner_uid END),
+		SELECT recorded.kind, recorded.name, live.* FROM ` + registryTable + ` recorded
+		LEFT JOIN pg_roles r ON recorded.kind = 'role' AND r.rolname = recorded.name
+		LEFT JOIN pg_database d ON recorded.kind = 'database' AND d.datname = recorded.name
+		LEFT JOIN ` + registryTable + ` owner_role ON owner_role.kind = 'role' AND owner_role.name = pg_get_userbyid(d.datdba)
+		CROSS JOIN LATERAL (SELECT coalesce(r.oid, d.oid) AS oid, $1 <> '' AND recorded.server_identity NOT IN ('', $1) AS other_server) live
+		WHERE recorded.oid IS NOT NULL AND (live.other_server OR live.oid <> recorded.oid) AND CASE
+			-- The object was dropped. Its name is only free for others if its retained row names this server.
+			WHEN live.oid IS NULL THEN recorded.state = 'retained'
+			-- A role must have no special privileges, and a database must belong to a role of its registered owner.
+			WHEN recorded.kind = 'role' THEN NOT (r.rolsuper OR r.rolcreatedb OR r.rolcreaterole OR r.rolreplication OR r.rolbypassrls)
+			ELSE owner_role.owner_uid = recorded.owner_uid END),
 	digest AS (
 		SELECT left(encode(sha256(convert_to($1 || string_agg((kind, name, oid)::text, '' ORDER BY kind, name), 'UTF8')), 'hex'), 16) AS id
 		FROM changed WHERE oid IS NOT NULL) `

@@ -183,7 +183,8 @@ func verifyChainOnly(t *tls.Config) {
 }
 
 // connConfig returns the config of a connection. It sets each field, so that values need no
-// escaping and PG* variables of the environment have no effect.
+// escaping and PG* variables of the environment have no effect. The provider's own role has the purposes
+// management and managerInTenant. A tenant's role has login at the server, and application at the address for applications.
 func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx.ConnConfig, error) {
 	cc, err := pgx.ParseConfig("host=localhost port=5432 user=none password=none dbname=postgres sslmode=disable sslnegotiation=postgres target_session_attrs=any")
 	if err != nil {
@@ -236,7 +237,7 @@ func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx
 		cc.RuntimeParams["statement_timeout"] = milliseconds(tenantStatementTimeout)
 	}
 	if p == login {
-		delete(cc.RuntimeParams, "search_path") // dial sets it, so that RESET gives the path of applications.
+		delete(cc.RuntimeParams, "search_path") // dial sets it later, so checkDefaultSchema can RESET it to the path that applications get.
 	}
 	return cc, nil
 }

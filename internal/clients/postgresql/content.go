@@ -86,7 +86,7 @@ func (i *Instance) Inspect(ctx context.Context, user Credential, n Names, spec C
 		c.Extensions, err = s.installed(ctx)
 		return err
 	}
-	if user.Password != "" {
+	if user.Password != "" { // The session of the user also proves the password.
 		err = i.asUser(ctx, user, n.Database, func(s *session) error {
 			if err := cmp.Or(s.setRole(ctx, n.Role), readCatalogs(s)); err != nil {
 				return err
@@ -98,10 +98,11 @@ func (i *Instance) Inspect(ctx context.Context, user Credential, n Names, spec C
 			return c, err
 		}
 	}
+	// There is no password, or the user has no free connection. The management role reads instead.
 	if len(spec.Schemas)+len(spec.Extensions) == 0 {
 		return c, nil
 	}
-	err = i.asManager(ctx, tenant, n.Database, readCatalogs)
+	err = i.asManager(ctx, managerInTenant, n.Database, readCatalogs)
 	return c, err
 }
 
@@ -165,7 +166,7 @@ func (i *Instance) grantPublic(ctx context.Context, database, owner string, impo
 	if imported { // Other roles can connect to it, and must get no new privileges.
 		sql = "GRANT USAGE, CREATE ON SCHEMA public TO " + ident(owner)
 	}
-	return i.asManager(ctx, tenant, database, func(s *session) error {
+	return i.asManager(ctx, managerInTenant, database, func(s *session) error {
 		var canGrant bool
 		if err := s.scan(ctx, database, canGrantPublicSQL, nil, &canGrant); err != nil {
 			return err
@@ -237,10 +238,9 @@ func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password st
 	}
 
 	var firstLogin time.Time // asUser can retry. All attempts share one deadline.
-	err = i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) error {
+	sessionErr := i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) (err error) {
 		firstLogin = cmp.Or(firstLogin, time.Now())
-		// A function of the tenant can catch the statement timeout and continue. So the client has a
-		// deadline, too.
+		// A function of the tenant can catch the statement timeout. So the client has a deadline, too.
 		ctx, cancel := context.WithDeadline(ctx, firstLogin.Add(extensionsTimeout))
 		defer cancel()
 		if out.SchemaErr = s.setRole(ctx, owner); out.SchemaErr != nil {
@@ -253,16 +253,16 @@ func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password st
 		out.Extensions, err = s.ensureExtensions(ctx, spec.Extensions)
 		return err
 	})
-	atLimit := errors.Is(err, ErrLoginAtLimit) // The server checks the password before the limit.
+	atLimit := errors.Is(sessionErr, ErrLoginAtLimit) // The server checks the password before the limit.
 	if loggedIn := !firstLogin.IsZero(); !loggedIn && !atLimit {
-		return out, err
+		return out, sessionErr
 	}
-	// The password is proven, so any other error belongs to the content.
-	if err != nil && len(spec.Extensions) > 0 {
-		out.Extensions = []ExtensionResult{{Err: err}}
+	// The password is proven, so sessionErr goes into the results of the content that it prevented.
+	if sessionErr != nil && len(spec.Extensions) > 0 {
+		out.Extensions = []ExtensionResult{{Err: sessionErr}}
 	}
 	if atLimit && len(spec.Schemas) > 0 {
-		out.SchemaErr = err
+		out.SchemaErr = sessionErr
 	}
 	if errors.Is(out.SchemaErr, errPublicDenied) {
 		out.SchemaErr = i.grantPublic(ctx, r.Database, owner, f.Imported())
@@ -316,7 +316,7 @@ func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current 
 	if err := cmp.Or(validateName("extension", x.Name), validateName("schema", schema)); err != nil || current.Satisfies(x) {
 		return err
 	}
-	op := OpMoveExtension
+	op := OpMoveExtension // The first statement that is needed. A move can also follow an update.
 	if current.Name == "" {
 		op = OpCreateExtension
 	} else if x.Version != "" && x.Version != current.Version {
@@ -345,13 +345,13 @@ func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current 
 }
 
 // checkExtensionSQL takes the name ($1), desired version ($2), installed version ($3) and schema
-// ($4) of an extension. The variables in checkExtension name its columns.
-const checkExtensionSQL = `SELECT e.name IS NOT NULL, v.schema IS NOT NULL,
-	$2 = '' OR v.version IS NOT NULL,
+// ($4) of an extension.
+const checkExtensionSQL = `SELECT e.name IS NOT NULL AS available, v.schema IS NOT NULL AS fixed_schema,
+	$2 = '' OR v.version IS NOT NULL AS has_version,
 	CASE WHEN $2 IN ('', $3) OR $3 = '' OR e.name IS NULL THEN true
-		ELSE EXISTS (SELECT FROM pg_extension_update_paths(e.name) p WHERE p.source = $3 AND p.target = $2 AND p.path IS NOT NULL) END,
-	$4 = '' OR EXISTS (SELECT FROM pg_namespace WHERE nspname = $4),
-	ARRAY(SELECT r::text FROM unnest(v.requires) r WHERE NOT EXISTS (SELECT FROM pg_extension x WHERE x.extname = r) ORDER BY 1)
+		ELSE EXISTS (SELECT FROM pg_extension_update_paths(e.name) p WHERE p.source = $3 AND p.target = $2 AND p.path IS NOT NULL) END AS has_path,
+	$4 = '' OR EXISTS (SELECT FROM pg_namespace WHERE nspname = $4) AS has_schema,
+	ARRAY(SELECT r::text FROM unnest(v.requires) r WHERE NOT EXISTS (SELECT FROM pg_extension x WHERE x.extname = r) ORDER BY 1) AS missing
 	FROM (VALUES ($1::name)) spec (name)
 	LEFT JOIN pg_available_extensions e ON e.name = spec.name
 	LEFT JOIN pg_available_extension_versions v ON v.name = e.name AND v.version = coalesce(nullif($2, ''), e.default_version)`

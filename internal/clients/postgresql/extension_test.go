@@ -165,7 +165,7 @@ func TestDatabaseSettings(t *testing.T) {
 		r, err := i.installExtensions(ctx, c, testPassword, []ExtensionSpec{{Name: "citext"}})
 		must(t, "install extensions", err)
 		must(t, "extension", r[0].Err)
-		must(t, "read settings", i.asManager(ctx, tenant, c.Database, func(s *session) error {
+		must(t, "read settings", i.asManager(ctx, managerInTenant, c.Database, func(s *session) error {
 			settings, err := collect(ctx, s, "settings", "SELECT name FROM pg_settings WHERE source IN ('database', 'user', 'database user')", nil, pgx.RowTo[string])
 			if len(settings) > 0 {
 				t.Errorf("the settings %q of the database apply", settings)

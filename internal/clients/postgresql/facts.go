@@ -183,8 +183,8 @@ const settingsSQL = `SELECT s.setrole, s.setdatabase, split_part(c, '=', 1) AS n
 		AND (coalesce((SELECT p.context = 'user' FROM pg_settings p WHERE p.name = split_part(c, '=', 1)), false)
 			OR has_parameter_privilege(split_part(c, '=', 1), 'SET'))`
 
-// factsSQL has a row for each role r of $1: the owner role o, and the second login. The database d is $2,
-// and $3 is setOption. It limits the expiry of passwords to dates that a status can have.
+// factsSQL has a row for each role r of $1: the owner role o, and the second login. The database d is $2.
+// $3 is the privilege that allows SET ROLE. It limits the expiry of passwords to dates that a status can have.
 const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS is_manager,
 	coalesce(pg_has_role(r.oid, 'USAGE')
 		AND pg_has_role(r.oid, CASE $3::text WHEN 'SET' THEN 'SET' ELSE 'MEMBER WITH ADMIN OPTION' END), false) AS manager_is_member,
@@ -199,14 +199,13 @@ const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS
 	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
 		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
 		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL) AS privileges,
-	-- r is o, or a member whose sessions switch to o and have the same settings.
-	-- If o is a login with the access Owner, they switch to the owner of the database.
-	coalesce(r.oid = o.oid OR pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3)
+	coalesce(r.oid = o.oid OR (pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3) -- r is o, or a member of o.
+		-- Its sessions switch to o, or to the owner of the database if o is a login with the access Owner.
 		AND ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
 			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%') =
 				ARRAY['role=' || CASE WHEN pg_has_role(o.oid, d.datdba, 'MEMBER') THEN pg_get_userbyid(d.datdba) ELSE o.rolname END]
-		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid)
-			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2), false) AS sessions_act_as_owner,
+		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid) -- No setting is only on r or o.
+			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2)), false) AS sessions_act_as_owner,
 	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false) AS member_of_owner,
 	EXISTS (SELECT FROM pg_auth_members m JOIN pg_roles x ON x.oid = m.member WHERE m.roleid = r.oid AND NOT x.rolcreaterole) AS has_members,
 	coalesce(has_database_privilege(r.oid, d.oid, 'CONNECT'), false) AS can_connect,
@@ -245,7 +244,7 @@ func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error)
 			&r.SessionsActAsOwner, &r.MemberOfOwner, &r.HasMembers, &r.CanConnect, &r.SessionsRemain)
 		ownsDatabase := d.OID != 0 && d.OwnerOID == r.OID
 		actsAsOwner := f.names.Role == n.Second && r.SessionsActAsOwner
-		unrelated := !ownsDatabase && !actsAsOwner
+		unrelated := !ownsDatabase && !actsAsOwner // Adopting such a role would hand over the login of another application.
 		f.protectedRole = isManager || len(r.Privileges) > 0 || unrelated
 		for _, registered := range rows {
 			if registered.Kind == KindDatabase {
@@ -358,13 +357,15 @@ func (f *RoleFacts) changes(spec RoleSpec) (names, clauses []string) {
 		add(true, p, "NO"+p)
 	}
 	add(f.ConnectionLimit != spec.ConnectionLimit, "connectionLimit", fmt.Sprintf("CONNECTION LIMIT %d", spec.ConnectionLimit))
+	mayExtend := !spec.NeverExtendAccess
 	if end := spec.ValidUntil; end.IsZero() {
-		add(f.ValidUntil != nil && !spec.KeepLogin, "expires", "VALID UNTIL 'infinity'")
+		add(f.ValidUntil != nil && mayExtend, "expires", "VALID UNTIL 'infinity'")
 	} else {
 		tooLate := f.ValidUntil == nil || f.ValidUntil.After(end)
-		add(tooLate || f.ValidUntil.Before(end) && !spec.KeepLogin, "expires", validUntil(end))
+		tooEarly := f.ValidUntil != nil && f.ValidUntil.Before(end)
+		add(tooLate || (tooEarly && mayExtend), "expires", validUntil(end))
 	}
 	add(!f.Inherit, "inherit", "INHERIT")
-	add(!f.Login && !spec.KeepLogin, "login", "LOGIN")
+	add(!f.Login && mayExtend, "login", "LOGIN")
 	return names, clauses
 }

@@ -69,7 +69,7 @@ const (
 //	Next, or known to this process            storeBehind    returns it as Last
 //	of an active cluster                      restoredCopy   fails
 //	unknown, and the config has none          storeBehind    returns it as Last
-//	written before Config.TakeOver            storeBehind    returns it as Last
+//	older than the adoption Original/<time>   storeBehind    returns it as Last
 //	of an inactive cluster                    restoredCopy   fails
 func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeatState {
 	switch {
@@ -88,6 +88,7 @@ func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeat
 
 // Beat takes the heartbeat of the provider config, writes its Next to the registry if that is in sync,
 // and returns the heartbeat that the provider config must store now. It fails like CheckCopy.
+// For example, with {A, B} in the config and A in the registry, it writes B and returns {B, C}.
 func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error) {
 	m := &i.heartbeat
 	if err := i.acquireSemaphore(ctx, m.lock, i.cfg.RegistryDatabase); err != nil {
@@ -95,19 +96,19 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 	}
 	defer func() { <-m.lock }()
 	m.stored = stored
-	state, current, err := i.readHeartbeat(ctx)
-	if err != nil || current.Next.IsZero() { // Next is zero while there is no registry.
+	state, inRegistry, proposed, err := i.readHeartbeat(ctx)
+	if err != nil || proposed.IsZero() { // Without a registry, nothing is proposed.
 		return stored, err
 	}
 	m.repeats++
-	if !current.Last.Equal(m.seen) {
-		m.seen, m.repeats = current.Last, 0
+	if !inRegistry.Equal(m.seen) {
+		m.seen, m.repeats = inRegistry, 0
 	}
 	if state == storeBehind {
-		return current, nil
+		return Heartbeat{Last: inRegistry, Next: proposed}, nil
 	}
-	// A new process waits before its first write. If it is a copy with a recent backup, the original
-	// writes its next heartbeat meanwhile. So the copy is refused, and not the original.
+	// A process waits after its start, and after a write of another one. If it is a copy with a recent
+	// backup, the original writes its next heartbeat meanwhile. So the copy is refused, and not the original.
 	if m.repeats < silentBeats {
 		return stored, nil
 	}
@@ -117,7 +118,7 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 			return err
 		}
 		tag, err := s.conn.Exec(ctx, `INSERT INTO `+heartbeatTable+` AS h (config, beat) VALUES ($1, $2)
-			ON CONFLICT (config) DO UPDATE SET beat = excluded.beat, updated_at = now() WHERE h.beat = $3`, i.cfg.UID, stored.Next, current.Last)
+			ON CONFLICT (config) DO UPDATE SET beat = excluded.beat, updated_at = now() WHERE h.beat = $3`, i.cfg.UID, stored.Next, inRegistry)
 		written = tag.RowsAffected() > 0 // Otherwise, another process of the provider was faster.
 		return i.wrap(OpHeartbeat, s.database, err)
 	})
@@ -125,7 +126,7 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 		return stored, err
 	}
 	m.seen = stored.Next
-	return Heartbeat{Last: stored.Next, Next: current.Next}, nil
+	return Heartbeat{Last: stored.Next, Next: proposed}, nil
 }
 
 // CheckCopy returns an ErrRestoredCopy if another cluster with the same identity uses the server.
@@ -142,7 +143,7 @@ func (i *Instance) CheckCopy(ctx context.Context) error {
 	if time.Now().Before(m.expiry) {
 		return m.refusal
 	}
-	_, _, err := i.readHeartbeat(ctx)
+	_, _, _, err := i.readHeartbeat(ctx) //nolint:dogsled // Only the refusal matters.
 	return err
 }
 
@@ -153,20 +154,20 @@ const heartbeatSQL = `SELECT coalesce(max(beat), 'epoch'), coalesce(max(updated_
 	greatest(clock_timestamp(), max(beat), $2::timestamptz) + (1 + random() * 1000000) * interval '1 microsecond'
 	FROM ` + heartbeatTable + ` WHERE config = $1`
 
-// readHeartbeat returns the state, and the heartbeat of the registry with a new Next. Without a
-// registry, that heartbeat is zero. It caches the result for CheckCopy.
-func (i *Instance) readHeartbeat(ctx context.Context) (heartbeatState, Heartbeat, error) {
-	m, row, next := &i.heartbeat, heartbeatRow{}, time.Time{}
-	err := i.ifRegistry(ctx, func(s *session) error {
-		return s.scan(ctx, s.database, heartbeatSQL, []any{i.cfg.UID, m.stored.Next}, &row.beat, &row.writtenAt, &row.active, &next)
+// readHeartbeat returns the state, the heartbeat in the registry, and a proposal for a later one. Without
+// a registry, both are zero. It caches the result for CheckCopy.
+func (i *Instance) readHeartbeat(ctx context.Context) (state heartbeatState, inRegistry, proposed time.Time, err error) {
+	m, row := &i.heartbeat, heartbeatRow{}
+	err = i.ifRegistry(ctx, func(s *session) error {
+		return s.scan(ctx, s.database, heartbeatSQL, []any{i.cfg.UID, m.stored.Next}, &row.beat, &row.writtenAt, &row.active, &proposed)
 	})
 	if err != nil {
-		return 0, Heartbeat{}, err
+		return 0, time.Time{}, time.Time{}, err
 	}
-	state := m.state(row, i.cfg.TakeOver)
+	state = m.state(row, i.cfg.TakeOver)
 	m.refusal, m.expiry = nil, time.Now().Add(successTTL)
 	if state == restoredCopy {
 		m.refusal, m.expiry = restoredCopyError(row), time.Now().Add(refusalTTL)
 	}
-	return state, Heartbeat{Last: row.beat, Next: next}, m.refusal
+	return state, row.beat, proposed, m.refusal
 }

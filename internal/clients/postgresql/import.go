@@ -18,32 +18,33 @@ type ImportCheck struct {
 	Problems []string
 }
 
-// importCheckSQL takes a database and the management role. The variables in CheckImport name its
-// columns. The management role joins the owner role, so rds_iam would disable its password.
-const importCheckSQL = `SELECT o.rolname, o.rolsuper OR o.rolname IN ($2::name, 'postgres'), d.datistemplate OR NOT d.datallowconn,
-	pg_has_role($2::name, o.oid, 'MEMBER WITH ADMIN OPTION') OR current_setting('server_version_num')::int < 160000,
-	has_database_privilege($2::name, d.oid, 'CONNECT'),
+// importCheckSQL takes a database $1 and the management role $2. That role joins the owner role o, so
+// rds_iam would disable its password. Before PostgreSQL 16, CREATEROLE is enough to manage any role.
+const importCheckSQL = `SELECT o.rolname, o.rolsuper OR o.rolname IN ($2::name, 'postgres') AS administrator,
+	d.datistemplate OR NOT d.datallowconn AS closed,
+	pg_has_role($2::name, o.oid, 'MEMBER WITH ADMIN OPTION') OR current_setting('server_version_num')::int < 160000 AS manageable,
+	has_database_privilege($2::name, d.oid, 'CONNECT') AS connects,
 	concat_ws(' ', CASE WHEN o.rolcreatedb THEN 'NOCREATEDB' END, CASE WHEN o.rolcreaterole THEN 'NOCREATEROLE' END,
-		CASE WHEN o.rolreplication THEN 'NOREPLICATION' END, CASE WHEN o.rolbypassrls THEN 'NOBYPASSRLS' END),
-	ARRAY(SELECT datname::text FROM pg_database WHERE datdba = o.oid AND oid <> d.oid ORDER BY 1),
+		CASE WHEN o.rolreplication THEN 'NOREPLICATION' END, CASE WHEN o.rolbypassrls THEN 'NOBYPASSRLS' END) AS clauses, -- They remove its privileges.
+	ARRAY(SELECT datname::text FROM pg_database WHERE datdba = o.oid AND oid <> d.oid ORDER BY 1) AS other_databases,
 	ARRAY(SELECT DISTINCT quote_ident(pg_get_userbyid(m.roleid)) FROM pg_auth_members m JOIN pg_roles r ON pg_has_role(m.roleid, r.oid, 'MEMBER')
 		WHERE m.member = o.oid AND (r.rolsuper OR r.rolcreatedb OR r.rolcreaterole OR r.rolreplication OR r.rolbypassrls
-			OR r.rolname ~ '^(pg_|rds_iam$)' OR r.oid IN (SELECT datdba FROM pg_database)) ORDER BY 1)
+			OR r.rolname ~ '^(pg_|rds_iam$)' OR r.oid IN (SELECT datdba FROM pg_database)) ORDER BY 1) AS privileged_groups
 	FROM pg_database d JOIN pg_roles o ON o.oid = d.datdba WHERE d.datname = $1`
 
 // CheckImport finds what would give a tenant more than this database, and what the management role
 // lacks. If manager is empty, that is the role of this Instance.
 func (i *Instance) CheckImport(ctx context.Context, database, manager string) (*ImportCheck, error) {
 	var (
-		c                                        ImportCheck
-		administrator, closed, granted, connects bool
-		clauses                                  string
-		databases, groups                        []string
+		c                                           ImportCheck
+		administrator, closed, manageable, connects bool
+		clauses                                     string
+		databases, groups                           []string
 	)
 	manager = cmp.Or(manager, i.cfg.Username)
 	err := i.read(ctx, func(s *session) error {
 		return s.scan(ctx, database, importCheckSQL, []any{database, manager},
-			&c.Owner, &administrator, &closed, &granted, &connects, &clauses, &databases, &groups)
+			&c.Owner, &administrator, &closed, &manageable, &connects, &clauses, &databases, &groups)
 	})
 	if err != nil || c.Owner == "" {
 		return nil, cmp.Or(err, errorf(ErrNotFound, "database %q does not exist", database))
@@ -63,8 +64,8 @@ func (i *Instance) CheckImport(ctx context.Context, database, manager string) (*
 	add(closed, "it is a template or allows no connections: run ALTER DATABASE %s IS_TEMPLATE false ALLOW_CONNECTIONS true", ident(database))
 	add(clauses != "", "its owner has privileges for the whole server: if no application needs them, run ALTER ROLE %s %s", owner, clauses)
 	add(len(groups) > 0, "its owner is a member of privileged roles: if no application needs them, run REVOKE %s FROM %s", strings.Join(groups, ", "), owner)
-	add(!granted, "the management role cannot manage its owner: run GRANT %s TO %s WITH ADMIN OPTION", owner, ident(manager))
-	add(granted && !connects, "the management role cannot inspect it: run GRANT CONNECT ON DATABASE %s TO %s", ident(database), ident(manager))
+	add(!manageable, "the management role cannot manage its owner: run GRANT %s TO %s WITH ADMIN OPTION", owner, ident(manager))
+	add(manageable && !connects, "the management role cannot inspect it: run GRANT CONNECT ON DATABASE %s TO %s", ident(database), ident(manager))
 	return &c, nil
 }
 
@@ -88,7 +89,7 @@ type RoleUse struct {
 }
 
 // roleUsesSQL selects RoleUses, without the management role $1. pg_shdepend has no rows for the
-// first superuser, whose OID is 10, so its tables are counted separately.
+// first superuser, whose OID is 10, so its tables are counted separately. Those of users start at OID 16384. The grantee 0 is PUBLIC.
 const roleUsesSQL = `SELECT r.rolname,
 	CASE WHEN NOT r.rolcanlogin THEN 'no LOGIN' WHEN r.oid = d.datdba THEN 'as the owner' WHEN r.rolsuper THEN 'as a superuser'
 		WHEN pg_has_role(r.oid, d.datdba, 'USAGE') THEN 'as a member of the owner'
@@ -99,9 +100,10 @@ const roleUsesSQL = `SELECT r.rolname,
 		+ (SELECT count(*) FROM pg_class WHERE r.oid = 10 AND relowner = 10 AND oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S')) AS objects) o,
 	LATERAL (SELECT count(*) AS sessions, array_agg(DISTINCT concat_ws(' at ', nullif(application_name, ''), host(client_addr))) AS clients
 		FROM pg_stat_activity WHERE datid = d.oid AND usesysid = r.oid AND pid <> pg_backend_pid()) s
-	WHERE d.datname = current_database() AND r.rolname <> $1 AND r.rolname !~ '^pg_' AND (o.objects + s.sessions > 0 OR NOT r.rolsuper AND EXISTS (
-		SELECT FROM (SELECT DISTINCT refobjid FROM pg_shdepend WHERE dbid = d.oid OR classid = d.tableoid AND objid = d.oid
-			UNION SELECT 'pg_read_all_data'::regrole::oid) x WHERE pg_has_role(r.oid, x.refobjid, 'MEMBER')))
+	WHERE d.datname = current_database() AND r.rolname <> $1 AND r.rolname !~ '^pg_' AND (o.objects + s.sessions > 0 OR (NOT r.rolsuper AND EXISTS (
+		-- It is a member of a role with privileges in the database, on the database itself, or on all data.
+		SELECT FROM (SELECT DISTINCT refobjid FROM pg_shdepend WHERE dbid = d.oid OR (classid = 'pg_database'::regclass AND objid = d.oid)
+			UNION SELECT 'pg_read_all_data'::regrole::oid) privileged WHERE pg_has_role(r.oid, privileged.refobjid, 'MEMBER'))))
 	ORDER BY r.oid <> d.datdba, r.rolname`
 
 const otherDatabasesSQL = `SELECT x.datname::text FROM pg_database d JOIN pg_database x ON x.oid <> d.oid WHERE d.datname = current_database()
@@ -111,7 +113,7 @@ const otherDatabasesSQL = `SELECT x.datname::text FROM pg_database d JOIN pg_dat
 // Inventory reads the system catalogs of a database. It must call no function of that database.
 func (i *Instance) Inventory(ctx context.Context, database, manager string) (*Inventory, error) {
 	inv := &Inventory{}
-	return inv, i.asManager(ctx, tenant, database, func(s *session) (err error) {
+	return inv, i.asManager(ctx, managerInTenant, database, func(s *session) (err error) {
 		if inv.Extensions, err = s.installed(ctx); err != nil {
 			return err
 		}

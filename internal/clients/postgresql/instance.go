@@ -36,16 +36,16 @@ const (
 type purpose int
 
 const (
-	management  purpose = iota // The management role in its own databases. Only these sessions are reused.
-	tenant                     // The management role in the database of a tenant.
-	login                      // A role of a tenant in its database.
-	application                // A role of a tenant at Config.Endpoint.
-	purposes                   // The number of purposes.
+	management      purpose = iota // The management role in its own databases. Only these sessions are reused.
+	managerInTenant                // The management role in the database of a tenant.
+	login                          // A role of a tenant in its database.
+	application                    // A role of a tenant at Config.Endpoint.
+	purposes                       // The number of purposes.
 )
 
 // An Instance is a server with the credentials of the management role, and a pool of connections.
 // It is safe for concurrent use. Each operation calls run, which acquires a session from the pool,
-// retries after races, and releases the session.
+// retries after races, and releases the session. Each open connection is either idle or has a slot.
 type Instance struct {
 	cfg Config
 	tls *tls.Config
@@ -80,7 +80,7 @@ func New(c Config) (*Instance, error) {
 		others = pooled
 	}
 	return &Instance{
-		cfg: c, tls: t, slots: [purposes]chan struct{}{management: pooled, tenant: others, login: others, application: others},
+		cfg: c, tls: t, slots: [purposes]chan struct{}{management: pooled, managerInTenant: others, login: others, application: others},
 		registryLock: make(chan struct{}, 1), heartbeat: heartbeatMonitor{lock: make(chan struct{}, 1), stored: c.Heartbeat},
 	}, nil
 }
@@ -148,7 +148,8 @@ func (i *Instance) run(ctx context.Context, p purpose, user Credential, database
 		}
 		err = f(s)
 		disconnected := errors.Is(err, ErrUnreachable) && (s.conn.IsClosed() || hasCode(err, pgerrcode.AdminShutdown))
-		stale := (disconnected || errors.Is(err, ErrReadOnly)) && !s.idleSince.IsZero()
+		reused := !s.idleSince.IsZero()
+		stale := reused && (disconnected || errors.Is(err, ErrReadOnly))
 		i.release(s)
 		if retry := stale || isRetryable(err); !retry || ctx.Err() != nil || attempt == maxAttempts {
 			return err
@@ -231,8 +232,8 @@ func (i *Instance) popIdle(age time.Duration) (s *session) {
 	return s
 }
 
-// release closes a session. A healthy management session returns to the pool instead, and one that
-// has timed out is closed. This needs no timer, because the heartbeat uses the pool each minute.
+// release returns the caller's slot. A healthy management session returns to the pool, and any other is
+// closed. Idle sessions also time out here, without a timer, because the heartbeat uses the pool each minute.
 func (i *Instance) release(s *session) {
 	// A read-only session is not reused: it would stay read-only after a failover, or a reset of that setting.
 	healthy := !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed() && !s.server().ReadOnly
@@ -241,11 +242,11 @@ func (i *Instance) release(s *session) {
 	if s.purpose == management && healthy && !i.closed {
 		s.idleSince = time.Now()
 		i.idle = append(i.idle, s)
-		toClose = i.popIdle(idleTimeout)
+		toClose = i.popIdle(idleTimeout) // If one has timed out, it takes over the slot of s until it is closed.
 	}
 	i.mu.Unlock()
 	switch {
-	case toClose == nil:
+	case toClose == nil: // In the other cases, discard returns the slot.
 		<-i.slots[management]
 	case toClose.conn.IsClosed():
 		go i.discard(toClose) // The connection was interrupted, and the context of the caller has ended.
@@ -254,8 +255,7 @@ func (i *Instance) release(s *session) {
 	}
 }
 
-// closeIdle closes the idle sessions. It holds a slot while it closes one, because take assumes
-// that each open connection is idle or has a slot.
+// closeIdle closes the idle sessions. It holds a slot while it closes one.
 func (i *Instance) closeIdle() {
 	for {
 		i.slots[management] <- struct{}{}

@@ -263,9 +263,9 @@ func (in ownershipInput) decide() Decision {
 	if in.Row != nil {
 		d.RegisteredOwner = in.Row.Owner
 	}
-	d.Adopt, d.Recreate = in.adoptionAllowed(d.Presence)
 	d.Protected = in.Protected && (in.unregistered() || d.Presence == Replaced)
-	d.Adopt = d.Adopt && !d.Protected
+	allowed, recreate := in.adoptionAllowed(d.Presence)
+	d.Adopt, d.Recreate = allowed && !d.Protected, recreate
 
 	switch {
 	case in.System && !in.ours():
@@ -274,22 +274,22 @@ func (in ownershipInput) decide() Decision {
 		return Decision{Ownership: Free, Presence: Absent}
 	case in.Row == nil && in.OID == 0:
 		d.Ownership = Free
-		return d
-	case in.ours() && !in.unregistered():
+	case in.ours() && !in.onlyReserved():
 		d.Ownership = Ours
-		return d
-	case in.Row == nil, in.ours():
+	case d.Adopt:
+		d.Ownership = Adoptable
+	case in.Row == nil, in.onlyReserved():
 		d.Ownership = NotRegistered
 	case in.Row.State == StateRetained:
 		d.Ownership = RetainedByOther
 	default:
 		d.Ownership = OwnedByOther
 	}
-	if d.Adopt { // Only objects that the owner does not have yet reach this point.
-		d.Ownership = Adoptable
-	}
 	return d
 }
+
+// onlyReserved reports whether the owner has reserved the name, but another client created the object.
+func (in ownershipInput) onlyReserved() bool { return in.ours() && in.unregistered() }
 
 func (in ownershipInput) ours() bool { return in.Row.ownedBy(in.Owner) }
 
@@ -317,7 +317,7 @@ func (in ownershipInput) abandoned() bool {
 // instead of a lost one.
 func (in ownershipInput) adoptionAllowed(presence Presence) (adopt, recreate bool) {
 	from := Unregistered
-	if in.Row != nil && (!in.ours() || !in.unregistered()) {
+	if in.Row != nil && !in.onlyReserved() {
 		from = in.Row.Owner.UID
 	}
 	for _, a := range in.AdoptionRules.Adoptions {
@@ -348,9 +348,9 @@ func (in ownershipInput) onOtherServer() bool {
 	return in.Row.ServerIdentity != "" && in.ServerIdentity != "" && in.Row.ServerIdentity != in.ServerIdentity
 }
 
-// replacedError returns the error for a Replaced object. Revocations skip a role with an
-// ErrIdentityChanged. But after an upgrade or a restore, the old passwords still work, so they must wait
-// for the administrator. That is an ErrServerChanged: another server, or a role that can still connect.
+// replacedError returns the error for a Replaced object. ErrServerChanged is for an upgrade or a restore,
+// after which old passwords still work: a revocation fails until an administrator accepts the change.
+// ErrIdentityChanged is for an unrelated object with the same name: a revocation skips it.
 func (in ownershipInput) replacedError() error {
 	if in.onOtherServer() || in.CanConnect {
 		return fmt.Errorf("%w since %s %q was recorded: ask an administrator to accept it with kubectl terdut adopt --server", ErrServerChanged, in.Kind, in.Name)

@@ -192,11 +192,11 @@ func (i *Instance) Reserve(ctx context.Context, r Reservation) (facts *Facts, er
 	if err := i.ensureRegistry(ctx); err != nil {
 		return nil, err
 	}
-	// Another reservation can have the same role for another database. The order prevents deadlocks.
+	// Another reservation can have the same role for another database. So the transaction locks both names.
 	err = i.transact(ctx, r, func(s *session, f *Facts) error {
 		facts = f
 		return s.reserveAll(ctx, f, r)
-	}, lockKey(KindDatabase, r.Database), lockKey(KindRole, r.Role))
+	}, lockKey(KindDatabase, r.Database), lockKey(KindRole, r.Role)) // Always in this order, which prevents deadlocks.
 	if errors.Is(err, errNoRegistry) {
 		i.registryExists.Store(false) // It was dropped. The next call creates it again.
 	}
@@ -231,6 +231,8 @@ func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err 
 	return err
 }
 
+// reserve writes the owner into the row of one role or database. in.OID is that of the object on the
+// server, and row.OID the recorded one. A row without an OID stays reserved, unless its object is adopted.
 func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow, error) {
 	row := RegistryRow{Kind: in.Kind, Name: in.Name, State: StateReserved}
 	if in.Row != nil {
@@ -238,14 +240,14 @@ func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow,
 	}
 	row.Owner, row.DeletionPolicy, row.Abandoned = in.Owner, in.DeletionPolicy, false
 	row.ServerIdentity = cmp.Or(row.ServerIdentity, s.identity)
-	row.Imported = in.unregistered() || row.Imported && in.OID != 0
+	exists := in.OID != 0
+	row.Imported = in.unregistered() || (row.Imported && exists)
 	switch d := in.decide(); {
-	case in.OID == 0:
-		// EnsureRole or EnsureDatabase creates the object and registers its OID.
+	case !exists: // EnsureRole or EnsureDatabase creates the object and registers its OID.
 		row.reset(StateReserved, 0, s.identity)
 	case d.Ownership == Adoptable || d.Presence == Replaced:
 		row.reset(StateCreated, in.OID, s.identity)
-	case row.OID != 0:
+	case row.OID != 0: // It is the recorded object, which may have been retained.
 		row.State = StateCreated
 	}
 	return &row, s.putRow(ctx, OpReserve, in.Row, row)
@@ -297,7 +299,8 @@ func (i *Instance) RecordLeak(ctx context.Context, r Reservation, leakedAt time.
 	return i.write(ctx, r, func(s *session) error { return s.exec(ctx, OpRegister, r.Role, sql, leakedAt, r.Role, r.Owner.UID) })
 }
 
-// putRow creates or replaces a registry row, unless it equals the previous one.
+// putRow creates or replaces a registry row, unless it equals previous. With nil, it always writes.
+// It leaves out the columns access and leaked_at, which have their own statements.
 func (s *session) putRow(ctx context.Context, op Op, previous *RegistryRow, r RegistryRow) error {
 	if previous != nil && *previous == r {
 		return nil

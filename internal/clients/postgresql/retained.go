@@ -8,7 +8,8 @@ import (
 )
 
 // This file marks and lists retained databases and roles, which stay on the server after their
-// Kubernetes object is deleted. A holder is the UID of the PGDatabase or PGLogin in a registry row.
+// Kubernetes object is deleted. In a registry row, the holder is the UID of the PGDatabase or PGLogin.
+// The owner is its composite, or the holder itself if it has none.
 // Logins, at the end, lists additional logins, so that the provider can find those that were left behind.
 
 // Retain marks the database and its roles as retained.
@@ -67,17 +68,17 @@ type Existing func(context.Context) (map[string]bool, error)
 const leftBehind = `WITH left_behind AS (SELECT * FROM ` + registryTable + ` WHERE control_plane = $1 AND (state = 'retained' OR holder = ANY($2)))`
 
 // retainedSQL selects each database with its owner role and second login, and then the other roles.
-// The lateral join collects the roles of a database in r.names, with the owner role first.
 const retainedSQL = leftBehind + ` SELECT * FROM (
-	SELECT o.name AS database, coalesce(r.names[1], pg_get_userbyid(d.datdba)) AS role, coalesce(r.names[2], ''),
+	SELECT o.name AS database, coalesce(roles.names[1], pg_get_userbyid(d.datdba)) AS role, coalesce(roles.names[2], '') AS second_login,
 		o.owner_uid, o.owner_namespace, o.owner_name, o.holder, o.state, o.updated_at,
-		CASE WHEN has_database_privilege(d.oid, 'CONNECT') OR pg_has_role('pg_read_all_stats', 'USAGE') THEN pg_database_size(d.oid) ELSE -1 END, o.imported
+		CASE WHEN has_database_privilege(d.oid, 'CONNECT') OR pg_has_role('pg_read_all_stats', 'USAGE') THEN pg_database_size(d.oid) ELSE -1 END AS size, o.imported
 	FROM left_behind o JOIN pg_database d ON d.datname = o.name
-	LEFT JOIN LATERAL (SELECT array_agg(r.name ORDER BY r.name = pg_get_userbyid(d.datdba) DESC, r.name) AS names FROM left_behind r
-		WHERE r.kind = 'role' AND r.owner_uid = o.owner_uid AND r.holder = o.holder) r ON true
+	LEFT JOIN LATERAL (SELECT array_agg(r.name ORDER BY r.name = pg_get_userbyid(d.datdba) DESC, r.name) AS names FROM left_behind r -- The owner role is first.
+		WHERE r.kind = 'role' AND r.owner_uid = o.owner_uid AND r.holder = o.holder) roles ON true
 	WHERE o.kind = 'database'
-	UNION ALL SELECT '', o.name, '', o.owner_uid, o.owner_namespace, o.owner_name, o.holder, o.state, o.updated_at, -1, false
-	FROM left_behind o JOIN pg_roles r ON r.rolname = o.name
+	UNION ALL SELECT '' AS database, o.name AS role, '' AS second_login,
+		o.owner_uid, o.owner_namespace, o.owner_name, o.holder, o.state, o.updated_at, -1 AS size, false AS imported
+	FROM left_behind o JOIN pg_roles ON rolname = o.name
 	WHERE o.kind = 'role' AND NOT EXISTS (SELECT FROM left_behind x JOIN pg_database ON datname = x.name
 		WHERE x.kind = 'database' AND x.owner_uid = o.owner_uid AND x.holder = o.holder)) all_left
 	ORDER BY database = '', database, role`
@@ -137,22 +138,22 @@ func (i *Instance) deletedHolders(ctx context.Context, controlPlane string, exis
 type RegisteredLogin struct {
 	Owner
 
-	Database, DatabaseHolder string
+	Database, PGDatabaseUID string
 	// Roles has two entries after a rotation.
 	Roles []string
 }
 
-// loginsSQL selects the logins of the databases that a control plane manages. Those of an earlier owner
-// with the same name only count if the database was taken over: that owner has no database any more,
-// and the role can connect to this one. Otherwise, they can belong to another control plane.
-const loginsSQL = `SELECT o.control_plane, o.owner_uid, o.owner_namespace, o.owner_name, o.holder, db.name, db.holder, array_agg(o.name ORDER BY o.name)
+// loginsSQL selects the logins of the databases that control plane $1 manages.
+const loginsSQL = `SELECT login.control_plane, login.owner_uid, login.owner_namespace, login.owner_name, login.holder,
+		db.name, db.holder, array_agg(login.name ORDER BY login.name)
 	FROM ` + registryTable + ` db JOIN pg_database d ON d.datname = db.name
-	JOIN ` + registryTable + ` o USING (owner_namespace, owner_name) JOIN pg_roles r ON r.rolname = o.name AND r.oid = o.oid
+	JOIN ` + registryTable + ` login USING (owner_namespace, owner_name) JOIN pg_roles r ON r.rolname = login.name AND r.oid = login.oid
 	WHERE db.kind = 'database' AND db.state = 'created' AND db.control_plane = $1
-		AND o.kind = 'role' AND o.holder <> o.owner_uid AND r.oid <> d.datdba
-		AND o.holder NOT IN (SELECT holder FROM ` + registryTable + ` WHERE kind = 'database')
-		AND (o.owner_uid = db.owner_uid OR has_database_privilege(r.oid, d.oid, 'CONNECT')
-			AND o.owner_uid NOT IN (SELECT owner_uid FROM ` + registryTable + ` WHERE kind = 'database'))
+		AND login.kind = 'role' AND login.holder <> login.owner_uid -- It has a composite.
+		AND r.oid <> d.datdba AND login.holder NOT IN (SELECT holder FROM ` + registryTable + ` WHERE kind = 'database') -- It is not a role of a PGDatabase.
+		-- It has the same owner, or an earlier one of that name whose database was taken over. Others can belong to another control plane.
+		AND (login.owner_uid = db.owner_uid OR (has_database_privilege(r.oid, d.oid, 'CONNECT')
+			AND login.owner_uid NOT IN (SELECT owner_uid FROM ` + registryTable + ` WHERE kind = 'database')))
 	GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY 8`
 
 // Logins returns the additional logins that the provider has created for composites with a database.

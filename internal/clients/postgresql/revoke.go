@@ -122,8 +122,8 @@ const (
 		WHERE relation IN ('pg_authid'::regclass, 'pg_db_role_setting'::regclass) AND mode = 'RowExclusiveLock'
 		AND pg_has_role(r.oid, $1::oid, 'MEMBER') AND NOT r.rolsuper AND NOT r.rolcreaterole`
 	// startingSessionsSQL selects the sessions of a database that have passed the check of LOGIN, but
-	// do not show their role yet. A client can prolong this with post_auth_delay. $2 limits the
-	// result, unless it is null.
+	// do not show their role yet. The server locks the database for them until then, and a client can
+	// prolong this with post_auth_delay. $2 limits the result to these PIDs, unless it is null.
 	startingSessionsSQL = `SELECT pid FROM pg_locks l JOIN pg_database d ON l.classid = d.tableoid AND l.objid = d.oid
 		WHERE datname = $1 AND mode = 'RowExclusiveLock' AND coalesce(pid = ANY($2::int[]), true)
 		AND pid IS NOT NULL AND NOT EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = l.pid AND usesysid IS NOT NULL)`
@@ -132,14 +132,14 @@ const (
 // drain ends the sessions of a role without LOGIN until there are none. That includes those that
 // were starting when it lost LOGIN.
 func (i *Instance) drain(ctx context.Context, r Reservation) error {
-	var starting []int32 // The PIDs of the starting sessions. It is nil before the first attempt.
+	var starting []int32 // The first attempt finds the PIDs of all starting sessions. Later ones keep those that are still starting.
 	start := time.Now()
 	attempt := func(s *session) error {
 		pids, err := collect(ctx, s, r.Role, startingSessionsSQL, []any{r.Database, starting}, pgx.RowTo[int32])
 		if err != nil {
 			return err
 		}
-		if starting != nil && len(pids) > 0 && time.Since(start) > startupTimeout {
+		if firstAttempt := starting == nil; !firstAttempt && len(pids) > 0 && time.Since(start) > startupTimeout {
 			if err := s.exec(ctx, OpEndSessions, r.Role, "SELECT pg_terminate_backend(unnest($1::int[]))", pids); err != nil {
 				return err
 			}
@@ -177,15 +177,17 @@ func (s *session) endSessions(ctx context.Context, f *Facts, query string) error
 	return s.exec(ctx, OpEndSessions, f.names.Role, "SELECT pg_terminate_backend(pid) FROM ("+query+") s", f.Role.OID)
 }
 
-// predecessorsSQL selects the roles with access to database $1 that belong to its registered owner, or
-// are retained PGLogins of its namespace without a composite. The registry does not name the database of
-// a login. So such a PGLogin counts if it is a member of the owner role, or has no other database.
+// predecessorsSQL selects the roles with access to database $1 that its adoption must revoke. db is the
+// registry row of the database, and o that of a role. In a row, holder is the UID of the PGDatabase or
+// PGLogin, and owner_uid that of its composite. Without a composite, the two are equal.
 const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` db JOIN pg_database d ON d.datname = db.name
 	JOIN ` + registryTable + ` o ON o.kind = 'role' AND o.control_plane = db.control_plane AND o.owner_namespace = db.owner_namespace
 	JOIN pg_roles r ON r.rolname = o.name AND r.oid = o.oid
-	WHERE db.kind = 'database' AND db.name = $1 AND (o.owner_uid = db.owner_uid OR o.state = 'retained' AND o.owner_uid = o.holder)
+	-- The role has the same owner, or is a retained PGLogin without a composite. It has access, and is not a role of another PGDatabase.
+	WHERE db.kind = 'database' AND db.name = $1 AND (o.owner_uid = db.owner_uid OR (o.state = 'retained' AND o.owner_uid = o.holder))
 		AND (pg_has_role(r.oid, d.datdba, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(d.datacl) WHERE pg_has_role(r.oid, grantee, 'MEMBER')))
 		AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_uid = o.owner_uid AND x.holder = o.holder)
+		-- No row names the database of such a PGLogin. So it must be a member of the owner role, or have access to no other database.
 		AND (o.owner_uid = db.owner_uid OR pg_has_role(r.oid, d.datdba, 'MEMBER') OR NOT EXISTS (
 			SELECT FROM ` + registryTable + ` x JOIN pg_database xd ON xd.datname = x.name
 			WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_namespace = o.owner_namespace
@@ -242,7 +244,7 @@ func (k *KeptRole) String() string {
 // A role that cannot be dropped is retained and returned. It is also renamed: the
 // owner of any table can grant privileges to all roles, and must not block a name this way.
 func (i *Instance) DropRole(ctx context.Context, r Reservation) (kept *KeptRole, err error) {
-	// Sessions would outlive their role. After a conflict, there can still be a row to delete.
+	// Sessions would outlive their role. Without adoption rules, another owner is a conflict, which can still leave a row to delete.
 	if err := i.Revoke(ctx, Reservation{Names: r.Names, Owner: r.Owner}); err != nil && !errors.Is(err, ErrConflict) {
 		return nil, err
 	}

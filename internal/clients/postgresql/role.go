@@ -21,8 +21,8 @@ type RoleSpec struct {
 	Password string
 	// ValidUntil is when the password expires, in whole seconds. Zero is never.
 	ValidUntil time.Time
-	// KeepLogin leaves LOGIN and an earlier expiry date of an existing role as they are.
-	KeepLogin bool
+	// NeverExtendAccess keeps an existing role from getting LOGIN back, or a later expiry date.
+	NeverExtendAccess bool
 	// ActsAs is set for a second login, the role that alternates with another in rotations. It names that role.
 	ActsAs string
 }
@@ -141,23 +141,24 @@ var nameLists = []string{"search_path", "temp_tablespaces"}
 // identifiers matches a list of names as ALTER ROLE stores it, which is also valid SQL.
 var identifiers = regexp.MustCompile(`^([a-z_][a-z0-9_]*|("[^"]+")+)(, ([a-z_][a-z0-9_]*|("[^"]+")+))*$`)
 
-// actAs makes a login a member of the owner role. Its sessions act as the owner role, so all
-// new objects belong to that role, and have the same settings.
-func (s *session) actAs(ctx context.Context, r Reservation, owner string) error {
-	f, err := s.facts(ctx, Names{Database: r.Database, Role: owner, Second: r.Role}, noLock)
+// actAs makes the login r.Role a member of the role target. Its sessions act as that role, so all new
+// objects belong to it, and have the same settings. target is the owner role or a login with AccessOwner.
+func (s *session) actAs(ctx context.Context, r Reservation, target string) error {
+	targetFacts, err := s.facts(ctx, Names{Database: r.Database, Role: target, Second: r.Role}, noLock)
 	if err != nil {
 		return err
 	}
-	if err := s.joinRole(ctx, f.Second); err != nil || f.Second.Role == nil || f.Second.Role.SessionsActAsOwner {
-		return err
+	loginFacts := targetFacts.Second
+	if err := s.joinRole(ctx, loginFacts); err != nil || loginFacts.Role == nil || loginFacts.Role.SessionsActAsOwner {
+		return err // Without an error, there is nothing to change.
 	}
 	login := ident(r.Role)
-	if err := s.grantMembership(ctx, owner, login); err != nil {
+	if err := s.grantMembership(ctx, target, login); err != nil {
 		return err
 	}
-	sessionRole := owner
-	if f.Role != nil && f.Role.MemberOfOwner { // This is the second login of a login with AccessOwner.
-		sessionRole = f.Database.Owner
+	sessionRole := target
+	if targetFacts.Role != nil && targetFacts.Role.MemberOfOwner { // target is itself a login with AccessOwner.
+		sessionRole = targetFacts.Database.Owner
 	}
 	everywhere, here := "ALTER ROLE "+login, "ALTER ROLE "+login+" IN DATABASE "+ident(r.Database)
 	for _, sql := range []string{everywhere + " RESET ALL", here + " RESET ALL", everywhere + " SET role TO " + literal(sessionRole)} {
@@ -166,14 +167,14 @@ func (s *session) actAs(ctx context.Context, r Reservation, owner string) error 
 		}
 	}
 
-	// The login gets a copy of each setting of the owner role, for all databases or only for this one.
+	// The login gets a copy of each setting of target, for all databases or only for this one.
 	type setting struct {
 		Here        bool
 		Name, Value string
 	}
-	settings, err := collect(ctx, s, owner, `SELECT s.setdatabase <> 0, s.name, s.value FROM (`+settingsSQL+`) s
+	settings, err := collect(ctx, s, target, `SELECT s.setdatabase <> 0, s.name, s.value FROM (`+settingsSQL+`) s
 		WHERE s.setrole = (SELECT oid FROM pg_roles WHERE rolname = $1) AND s.setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = $2))`,
-		[]any{owner, r.Database}, pgx.RowToStructByPos[setting])
+		[]any{target, r.Database}, pgx.RowToStructByPos[setting])
 	if err != nil {
 		return err
 	}
@@ -185,8 +186,8 @@ func (s *session) actAs(ctx context.Context, r Reservation, owner string) error 
 		sql += " SET " + ident(x.Name)
 		switch {
 		case x.Name == "temp_tablespaces" && identifiers.MatchString(x.Value):
-			sql += " TO " + x.Value // set_config rejects a tablespace that does not exist.
-		case slices.Contains(nameLists, x.Name):
+			sql += " TO " + x.Value // The next case would fail for a tablespace that does not exist.
+		case slices.Contains(nameLists, x.Name): // A list cannot be a literal. So this session sets it, and FROM CURRENT copies it.
 			if err := s.call(ctx, OpRead, x.Name, "SELECT set_config($1, $2, true)", x.Name, x.Value); err != nil {
 				return err
 			}

@@ -12,7 +12,7 @@ func (i *Instance) Stats() Stats {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return Stats{
-		ManagementConnections: i.connections[management].Load(), TenantConnections: i.connections[tenant].Load(),
+		ManagementConnections: i.connections[management].Load(), TenantConnections: i.connections[managerInTenant].Load(),
 		LoginConnections: i.connections[login].Load() + i.connections[application].Load(), Statements: i.statements.Load(), Open: i.open,
 	}
 }

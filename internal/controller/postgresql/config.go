@@ -59,8 +59,8 @@ type prober struct {
 	logins LoginChecker
 }
 
-// probe checks the server and its registry, writes the result into the status, and disables unlisted
-// logins. It reports whether the provider can use the server.
+// probe checks the server and its registry, writes the result into the status, and disables the
+// additional logins that their Tenant does not list. It reports whether the provider can use the server.
 func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	status := statusOf(pc)
 	status.ObservedGeneration = pc.GetGeneration()
@@ -77,7 +77,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	s := &status.Server
 	s.ServerVersion, s.ServerIdentity, s.TLS, s.MissingPrivileges = result.VersionString(), result.Identity, result.TLSVersion, result.Missing
 	reason, message := healthOf(result)
-	registryErr := checkRegistry(ctx, instance, cfg)
+	registryErr := syncRegistry(ctx, instance, cfg)
 	if registryErr != nil && reason == v1alpha1.ReasonProbed {
 		reason, message = ReasonOf(registryErr), registryErr.Error()
 	}
@@ -85,7 +85,7 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	// A database without a PGDatabase counts as retained, unless this provider may not see all of them.
 	existing := p.existing
 	if p.SomeNamespaces || errors.Is(registryErr, postgresql.ErrRestoredCopy) {
-		existing = nil
+		existing = nil // Only the databases that the registry marks as retained count.
 	}
 	// If one of the following reads fails, the status keeps its last result.
 	if retained, err := instance.CountRetained(ctx, p.ControlPlane, existing); err == nil {
@@ -103,24 +103,24 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 			return config == client.ObjectKeyFromObject(pc)
 		})
 		if err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "cannot check for logins that no Tenant lists")
+			ctrl.LoggerFrom(ctx).Error(err, "cannot disable logins that no Tenant lists")
 		}
-		if err == nil || len(unlisted) > 0 {
+		if err == nil || len(unlisted) > 0 { // A failed check without a result keeps the previous list.
 			status.UnlistedLogins = unlisted
 		}
 	}
 	return setup.SetProbeResult(pc, reason, message)
 }
 
-// checkRegistry fails if the Kubernetes cluster is a restored copy, which the heartbeat reveals, or if
-// the server was upgraded or restored from a dump. Such a change gives databases and roles new
-// identities. The status shows it until an administrator accepts it in spec.adoptions.
-func checkRegistry(ctx context.Context, i *postgresql.Instance, c *connect.PostgresConfig) error {
+// syncRegistry advances the heartbeat, a timestamp in the status and on the server, and fails if that shows
+// this cluster to be a restored copy. Then it handles an upgrade or a restore of the server, which gives
+// databases and roles new identities: it accepts a change that spec.adoptions names, and reports any other.
+func syncRegistry(ctx context.Context, i *postgresql.Instance, c *connect.PostgresConfig) error {
 	h, err := i.Beat(ctx, c.Heartbeat)
 	if err != nil {
 		return err
 	}
-	if !h.Next.IsZero() {
+	if !h.Next.IsZero() { // It is zero until the first database creates the registry.
 		statusOf(c.Object).Heartbeat = &v1alpha1.Heartbeat{Last: metav1.NewMicroTime(h.Last), Next: metav1.NewMicroTime(h.Next)}
 	}
 	change, err := i.AcceptChange(ctx, commonv1alpha1.Adopted(c.Server.Adoptions, commonv1alpha1.AdoptionFromServer))
@@ -128,7 +128,7 @@ func checkRegistry(ctx context.Context, i *postgresql.Instance, c *connect.Postg
 		return err
 	}
 	s := &statusOf(c.Object).Server
-	if change.ID == "" {
+	if change.ID == "" { // No change is left to accept.
 		s.Change = nil
 		return nil
 	}

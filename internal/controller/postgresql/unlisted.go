@@ -34,7 +34,7 @@ type LoginChecker struct {
 }
 
 // DisableUnlisted revokes the unlisted logins of the PGDatabases that selects accepts, and returns their
-// roles. It marks them as retained, so that an administrator can purge them.
+// roles. It marks them as retained, so that an administrator can purge them. It fails if one may still work.
 func (c LoginChecker) DisableUnlisted(
 	ctx context.Context, i *postgresql.Instance, selects func(*v1alpha1.PGDatabase) bool,
 ) (found []v1alpha1.UnlistedLogin, err error) {
@@ -54,28 +54,18 @@ func (c LoginChecker) DisableUnlisted(
 		}
 	}
 	for _, login := range logins {
-		db := selected[login.DatabaseHolder]
+		db := selected[login.PGDatabaseUID]
 		if db == nil || c.hasPGLogin(ctx, login, pgLogins.Items) {
 			continue
 		}
 		unlisted, readErr := c.isUnlisted(ctx, login, db)
 		err = errors.Join(err, readErr)
 		if unlisted {
-			found = append(found, disable(ctx, i, login)...)
+			entries, revokeErr := disable(ctx, i, login)
+			found, err = append(found, entries...), errors.Join(err, revokeErr)
 		}
 	}
 	return found[:min(len(found), maxUnlisted)], err
-}
-
-// DisableUnlistedOf revokes the unlisted logins of one PGDatabase. It fails if one may still have access.
-func (c LoginChecker) DisableUnlistedOf(ctx context.Context, i *postgresql.Instance, db *v1alpha1.PGDatabase) error {
-	found, err := c.DisableUnlisted(ctx, i, func(other *v1alpha1.PGDatabase) bool { return other.UID == db.UID })
-	for _, login := range found {
-		if login.Error != "" {
-			err = errors.Join(err, errors.New(login.Error))
-		}
-	}
-	return err
 }
 
 // hasPGLogin reports whether one of the PGLogins manages the login, and so ends its access when needed.
@@ -88,8 +78,8 @@ func (c LoginChecker) hasPGLogin(ctx context.Context, login postgresql.Registere
 	return false
 }
 
-// isOrphan reports whether the composite of a PGLogin no longer has it in resourceRefs, so that Crossplane
-// cannot remove it. Each reconcile of an orphan fails, so only a failing PGLogin needs a request.
+// isOrphan reports whether the composite of a PGLogin no longer has it in resourceRefs, so that Crossplane cannot
+// remove it. owner.Composite fails then, and so does each reconcile. So only a failing PGLogin needs a request.
 func (c LoginChecker) isOrphan(ctx context.Context, l *v1alpha1.PGLogin) bool {
 	if !isActive(l) || l.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcileError {
 		return false
@@ -106,13 +96,13 @@ func (c LoginChecker) isUnlisted(ctx context.Context, l postgresql.RegisteredLog
 	if !isTenant || ref.APIVersion != composites.SchemeGroupVersion.String() {
 		return false, nil
 	}
-	tenant := &composites.Tenant{}
-	if err := c.Live.Get(ctx, client.ObjectKey{Namespace: db.Namespace, Name: l.Name}, tenant); err != nil {
+	tenant, tenantName := &composites.Tenant{}, l.Name // The registry names the Tenant as the owner of a login.
+	if err := c.Live.Get(ctx, client.ObjectKey{Namespace: db.Namespace, Name: tenantName}, tenant); err != nil {
 		return false, fmt.Errorf("cannot get Tenant %q: %w", l.Key(), err)
 	}
 	recreated := ref.Kind == "Tenant" && ref.UID != tenant.UID // The new Tenant does not have the database yet.
 	listed := slices.ContainsFunc(tenant.Spec.Logins, func(entry composites.TenantLogin) bool {
-		return slices.Contains(l.Roles, dbname.Login(l.Namespace, l.Name, entry.Name))
+		return slices.Contains(l.Roles, dbname.Login(l.Namespace, tenantName, entry.Name))
 	})
 	return isActive(tenant) && !recreated && !listed, nil
 }
@@ -120,14 +110,14 @@ func (c LoginChecker) isUnlisted(ctx context.Context, l postgresql.RegisteredLog
 func isActive(o metav1.Object) bool { return !meta.WasDeleted(o) && !meta.IsPaused(o) }
 
 // disable revokes each role of a login, and returns the entries for the status.
-func disable(ctx context.Context, i *postgresql.Instance, l postgresql.RegisteredLogin) []v1alpha1.UnlistedLogin {
-	entries := make([]v1alpha1.UnlistedLogin, len(l.Roles))
+func disable(ctx context.Context, i *postgresql.Instance, l postgresql.RegisteredLogin) (entries []v1alpha1.UnlistedLogin, failed error) {
+	entries = make([]v1alpha1.UnlistedLogin, len(l.Roles))
 	for n, role := range l.Roles {
 		entries[n] = v1alpha1.UnlistedLogin{Role: role, Tenant: l.Key()}
 		r := postgresql.Reservation{Names: postgresql.Names{Database: l.Database, Role: role}, Owner: l.Owner}
 		if err := errors.Join(i.Revoke(ctx, r), i.RetainRole(ctx, r)); err != nil {
-			entries[n].Error = err.Error()
+			entries[n].Error, failed = err.Error(), errors.Join(failed, err)
 		}
 	}
-	return entries
+	return entries, failed
 }

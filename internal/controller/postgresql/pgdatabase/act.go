@@ -22,12 +22,14 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGDatabase) (managed
 }
 
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalUpdate, error) {
-	err := role.Update(ctx, mg, e, func() error { return e.act(ctx, mg, e.facts) }, func() bool { return e.facts.MustEndAccess(mg) })
+	act := func() error { return e.act(ctx, mg, e.facts) } // Each Observe in role.Update replaces e.facts.
+	mustActAgain := func() bool { return e.facts.MustEndAccess(mg) }
+	err := role.Update(ctx, mg, e, act, mustActAgain)
 	return managed.ExternalUpdate{ConnectionDetails: e.connectionDetails(mg)}, err
 }
 
-// act ends the access of a leaked or previous credential, and applies the spec unless it is blocked. It
-// applies the spec even if EndAccess fails, because the current role may need its LOGIN back.
+// act first calls EndAccess, which revokes a leaked credential and expires the previous one of a rotation.
+// Then it applies the spec, even if that failed, because the current role may need its LOGIN back.
 func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
 	accessErr := e.EndAccess(ctx, mg, &f.Facts)
 	if !f.specBlocked {
@@ -42,13 +44,12 @@ func (e *external) act(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (
 // apply creates or updates the database in a fixed order. Each step checks the owner, changes only
 // what differs, and can be repeated after an interruption.
 func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
-	e.Forget(mg)
+	e.ForgetVerification(mg)
 	if err := e.revoke(ctx, mg, f); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
 	if row := f.Server.DatabaseRow; row != nil && row.Owner != f.Reservation.Owner {
-		// The database can have logins of an earlier spec. Observe disables them before it reports Ready again.
-		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "the database is being adopted"))
+		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "the database is being adopted")) // So that disableUnlistedBeforeReady runs.
 	}
 	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
 		return e.failStep(mg, v1alpha1.TypePreflightPassed, err)
@@ -70,7 +71,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 		return e.failStep(mg, v1alpha1.TypeDatabaseReady, err)
 	}
 	setup.Mark(mg, role.Passed(v1alpha1.TypeDatabaseReady))
-	if err := e.reportExtensions(mg, f, content.Extensions); err != nil {
+	if e.extensionError, err = e.reportExtensions(mg, f, content.Extensions); err != nil {
 		return e.failStep(mg, v1alpha1.TypeExtensionsReady, err)
 	}
 	// The status must have the OID, because it shows later that the database existed.
@@ -83,7 +84,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 		for _, x := range content.Extensions {
 			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})
 		}
-		e.Remember(mg, &f.Facts, v)
+		e.RememberVerification(mg, &f.Facts, v)
 	}
 	return nil
 }
@@ -91,7 +92,8 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 // reasonLoginsRevoked is the reason of the event for the logins that an adoption has ended.
 const reasonLoginsRevoked event.Reason = "LoginsRevoked"
 
-// revoke ends the access of a previous owner and of a replaced password. Neither waits for the other.
+// revoke ends the logins of the previous owner of an adopted database, and the sessions of a password
+// that is replaced without an overlap. A failure of the first does not skip the second.
 func (e *external) revoke(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
 	revoked, err := e.instance.RevokePredecessor(ctx, f.Reservation, f.Server)
 	if err == nil && len(revoked) > 0 {
@@ -125,26 +127,26 @@ func (e *external) logIn(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	return content, err
 }
 
-// reportExtensions returns the errors of extensions. An extension that the server does not have is
-// reported, but is not an error.
-func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) error {
+// reportExtensions sets ExtensionsReady, unless it returns err. An extension that the server does not
+// have is no failure of the update, and is returned as unavailable.
+func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) (unavailable, err error) {
 	if !f.Credential.Issued() && len(extensionSpecs(mg)) > 0 {
-		return f.Credential.Missing
+		return nil, f.Credential.Missing
 	}
 	var errs []error
 	for _, r := range results {
 		errs = append(errs, r.Err)
 	}
 	if slices.ContainsFunc(errs, func(err error) bool { return err != nil && !errors.Is(err, postgresql.ErrExtensionUnavailable) }) {
-		return connect.WithReason(errors.Join(errs...), v1alpha1.ReasonExtensionFailed) // An SQLSTATE can have a more precise reason.
+		return nil, connect.WithReason(errors.Join(errs...), v1alpha1.ReasonExtensionFailed) // An SQLSTATE can have a more precise reason.
 	}
 	c := role.Passed(v1alpha1.TypeExtensionsReady)
-	e.extensionError = errors.Join(errs...)
-	if e.extensionError != nil {
-		c = role.Failed(c.Type, v1alpha1.ReasonExtensionUnavailable, e.extensionError.Error())
+	unavailable = errors.Join(errs...)
+	if unavailable != nil {
+		c = role.Failed(c.Type, v1alpha1.ReasonExtensionUnavailable, unavailable.Error())
 	}
 	setup.Report(mg, e.Recorder, c)
-	return nil
+	return unavailable, nil
 }
 
 // Delete drops the database and then its roles. The client checks the owner again before each drop.

@@ -125,7 +125,7 @@ func TestAct(t *testing.T) {
 			if f.Credential == nil {
 				f.Credential = newCredential("1", password)
 			}
-			e.Remember(mg, &f.Facts, &role.Verification{})
+			e.RememberVerification(mg, &f.Facts, &role.Verification{})
 			err := e.act(t.Context(), mg, f)
 			if got := connect.ReasonOf(err, ""); got != tc.err {
 				t.Errorf("act(...): want reason %q, got %q of error %v", tc.err, got, err)
@@ -144,7 +144,7 @@ func TestAct(t *testing.T) {
 				t.Errorf("reasons: -want, +got:\n%s", diff)
 			}
 			// The next reconcile does not log in again.
-			if cached := created(f.Server) && e.Cached(mg, &f.Facts) != nil; cached != (tc.reasons == complete) {
+			if cached := created(f.Server) && e.LastGoodVerification(mg, &f.Facts) != nil; cached != (tc.reasons == complete) {
 				t.Errorf("a verification is in the cache: %t", cached)
 			}
 		})

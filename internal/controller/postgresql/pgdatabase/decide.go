@@ -44,9 +44,9 @@ func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *rol
 		}
 		addVerification(p, mg, f.Verification)
 		p.AddReady(required(mg)...)
-	case f.Credential.Issued(): // Exists stays false, so that Create runs.
+	case f.Credential.Issued(): // Exists stays false, so the runtime calls Create and ignores UpToDate.
 		p.UpToDate, p.Conditions = true, pending(mg)
-	default: // Nothing can be created without a password.
+	default: // There is no password yet. Exists and UpToDate keep the runtime from calling Create or Update.
 		message := f.Credential.Missing.Error()
 		p.Exists, p.UpToDate, p.Conditions = true, true, append(pending(mg),
 			role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message), setup.NotReady(v1alpha1.ReasonCredentialNotReady, message))
@@ -73,8 +73,8 @@ func addVerification(p *role.Plan, mg *v1alpha1.PGDatabase, v *role.Verification
 	case v.Overdue:
 		p.Conditions = append(p.Conditions, delayed(v1alpha1.ReasonTooManyConnections, fmt.Sprintf("Login and extensions were last verified at %s. "+
 			"The next check waits until the application leaves more than one connection of its connectionLimit free.", v.At.UTC().Format(time.RFC3339))))
-	case role.IsTrue(mg, v1alpha1.TypeVerificationDelayed):
-		p.Conditions = append(p.Conditions, role.Failed(v1alpha1.TypeVerificationDelayed, v1alpha1.ReasonPassed, ""))
+	case role.IsTrue(mg, v1alpha1.TypeVerificationDelayed): // The delay is over.
+		p.Conditions = append(p.Conditions, setup.Condition(v1alpha1.TypeVerificationDelayed, corev1.ConditionFalse, v1alpha1.ReasonPassed, ""))
 	}
 }
 
@@ -93,8 +93,8 @@ func blocked(mg *v1alpha1.PGDatabase, err error) *role.Plan {
 	return p
 }
 
-// blocker returns the first error that blocks the database. The limits for new databases do not
-// affect one that is registered for its owner, or that an administrator hands over.
+// blocker returns the first error that blocks the database. gather sets namespaceDenied and
+// quotaExceeded only for a new database, and not for one that is registered or adopted.
 func blocker(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) error {
 	if f.Blocked != nil || setup.OnlyObserves(mg) {
 		return f.Blocked

@@ -17,8 +17,8 @@ import (
 )
 
 // This file only runs during the import of a database that the provider did not create. Applications
-// use the old password of its owner role, so the provider must not replace it. There are two ways:
-// the first credential is for the second login, or import.passwordFrom provides the old password.
+// use the old password of its owner role, so the provider must not replace it. Either import.passwordFrom
+// provides it, or the first credential is for the second login, the role that alternates with the owner role.
 
 // checkImport blocks an import that is unsafe. It inspects only a database that spec.adoptions allows.
 func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
@@ -51,9 +51,9 @@ func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *
 	return nil
 }
 
-// protectOldPassword removes a credential from the facts if it would replace the old password. It
-// returns status.atProvider.import, which tells the composite which first credential to issue. That is
-// nil if the owner role can use the current credential.
+// protectOldPassword returns the next status.atProvider.import, which tells the composite which first
+// credential to issue: nil if the owner role can use the current one, and unchanged if import.passwordFrom
+// fails. It removes a credential from f that would replace the old password, and can set f.Blocked.
 func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (*v1alpha1.ImportObservation, error) {
 	options, owner := ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{}), e.Names.Role
 	logIn := func(password string) error {
@@ -64,8 +64,8 @@ func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDataba
 		if err == nil && !options.RevokeOldPassword {
 			err = logIn(password)
 		}
-		if !errors.Is(err, postgresql.ErrPasswordRejected) {
-			return nil, err
+		if wouldReplace := errors.Is(err, postgresql.ErrPasswordRejected); !wouldReplace {
+			return nil, err // Without an error, the credential is safe to use.
 		}
 		f.Credential = &role.Credential{Missing: role.Errorf(v1alpha1.ReasonCredentialNotReady,
 			"imported role %q keeps its old password: provide that password, or one for a second login, or set import.revokeOldPassword", owner)}
@@ -78,7 +78,7 @@ func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDataba
 	if err == nil {
 		err = logIn(values[0])
 	}
-	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, postgresql.ErrLoginRejected) {
+	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, postgresql.ErrLoginRejected) { // For any reason.
 		f.Blocked = role.Errorf(v1alpha1.ReasonImportRefused, "import.passwordFrom must have the current password of role %q: %s", owner, err.Error())
 		return mg.Status.AtProvider.Import, nil
 	}

@@ -22,7 +22,7 @@ import (
 )
 
 // Observe has four steps: gather reads the facts, decide compares them with the spec, verify logs in
-// if nothing differs, and reportPlan writes the conditions. Complete calls decide and verify.
+// if nothing differs, and reportPlan writes the conditions.
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
 		return e.observeDeleted(ctx, mg)
@@ -37,11 +37,11 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 	if setup.OnlyObserves(mg) {
 		return e.reportPlan(mg, f, decide(mg, f, e.Config)), nil
 	}
-	plan, err := e.Complete(ctx, mg, &f.Facts,
+	plan, err := e.DecideAndVerify(ctx, mg, &f.Facts,
 		func() *role.Plan { return decide(mg, f, e.Config) },
 		func(v *role.Verification) error { return e.verify(ctx, mg, f, v) })
 	if err != nil {
-		if plan.Verify { // Only the verification has failed, so the status gets PreflightPassed.
+		if verifyFailed := plan.Verify; verifyFailed { // The plan from before the verification has PreflightPassed.
 			e.reportPlan(mg, f, plan)
 		}
 		return e.observeError(mg, err)
@@ -80,8 +80,8 @@ func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.Ext
 // observeDeleted reports whether Delete has to drop a database.
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
 	held := func() (*postgresql.Reservation, error) {
-		if err := errors.Join(e.resolveName(ctx, mg)); err != nil {
-			return nil, err
+		if renamed, err := e.resolveName(ctx, mg); renamed != nil || err != nil {
+			return nil, cmp.Or(renamed, err)
 		}
 		return e.Held(ctx, mg)
 	}
@@ -97,7 +97,7 @@ type facts struct {
 	options *postgresql.OptionFacts
 	// secretConflict is set if the login check names the Secret of another composite.
 	secretConflict error
-	// specBlocked tells Update not to apply the spec, because the plan is blocked or a read has failed.
+	// specBlocked tells Update not to apply the spec, because a read has failed, or decide has blocked the plan for Facts.Blocked or another reason.
 	specBlocked bool
 
 	// The other facts are only read before the creation.
@@ -192,10 +192,10 @@ func (e *external) gatherTemplate(ctx context.Context, mg *v1alpha1.PGDatabase, 
 	return err
 }
 
-// resolveName sets e.Names, and the external name if it is missing. The registry has the database of an
-// object, and that cannot change: blocker says that a user has changed the external name. An object
-// that only observes can change to another database. err is a failed request.
-func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (blocker, err error) {
+// resolveName sets e.Names, and the external name if it is missing. A managed object must keep the
+// database that the registry records for it. If a user has changed the external name to another one,
+// renamed says so. err is a failed request.
+func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (renamed, err error) {
 	e.Names = role.NamesOf(mg)
 	if mg.Spec.ForProvider.Database == nil && !setup.OnlyObserves(mg) {
 		registered, err := e.instance.DatabasesOf(ctx, e.ControlPlane, string(mg.GetUID()))
@@ -204,8 +204,8 @@ func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (bl
 		}
 		if len(registered) > 0 && !slices.Contains(registered, e.Names.Database) {
 			e.Names.Database = registered[0]
-			// A deleted object, or one without an external name, continues with its only database.
-			if name := meta.GetExternalName(mg); name != "" && !meta.WasDeleted(mg) || len(registered) > 1 {
+			name := meta.GetExternalName(mg) // Without one, and during a deletion, the only recorded database is used.
+			if renamedByUser := name != "" && !meta.WasDeleted(mg); renamedByUser || len(registered) > 1 {
 				return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
 					"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
 			}
@@ -291,7 +291,7 @@ func (e *external) reportPlan(mg *v1alpha1.PGDatabase, f *facts, p *role.Plan) m
 		mg.Status.AtProvider.Extensions = v.Extensions
 	}
 	if p.Blocked {
-		e.Forget(mg)
+		e.ForgetVerification(mg)
 	} else {
 		observation.ConnectionDetails = e.connectionDetails(mg)
 	}

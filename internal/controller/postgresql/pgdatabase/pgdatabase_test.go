@@ -283,7 +283,7 @@ func TestBusyServer(t *testing.T) {
 			t.Errorf("%s: want Ready True and VerificationDelayed %s, got %s and %s (%s)", step, delayed, r.Status, d.Status, d.Message)
 		}
 	}
-	overdue := func() { e.Cached(mg, &e.facts.Facts).At = time.Now().Add(-e.VerifyInterval) }
+	overdue := func() { e.LastGoodVerification(mg, &e.facts.Facts).At = time.Now().Add(-e.VerifyInterval) }
 	const yes, no, absent = corev1.ConditionTrue, corev1.ConditionFalse, corev1.ConditionUnknown
 	check("idle server", absent)
 

@@ -52,12 +52,12 @@ func TestVerifyAgain(t *testing.T) {
 		{"the provider config changed", func() { config.Generation++ }, 1},
 		{"the provider config was replaced", func() { config.UID = "other" }, 1},
 		{"no change again", func() {}, 0},
-		{"one minute before the end of the interval", func() { e.Cached(mg, &f.Facts).At = time.Now().Add(time.Minute - e.VerifyInterval) }, 0},
-		{"the interval is over", func() { e.Cached(mg, &f.Facts).At = time.Now().Add(-e.VerifyInterval) }, 1},
+		{"one minute before the end of the interval", func() { e.LastGoodVerification(mg, &f.Facts).At = time.Now().Add(time.Minute - e.VerifyInterval) }, 0},
+		{"the interval is over", func() { e.LastGoodVerification(mg, &f.Facts).At = time.Now().Add(-e.VerifyInterval) }, 1},
 		{"the interval of the provider config is over", func() {
 			e.Config.Server.VerifyInterval = &metav1.Duration{Duration: time.Minute}
 			e.Client = e.NewClient(e.Config, s, e.Names)
-			e.Cached(mg, &f.Facts).At = time.Now().Add(-2 * time.Minute)
+			e.LastGoodVerification(mg, &f.Facts).At = time.Now().Add(-2 * time.Minute)
 		}, 1},
 		{"an extension is missing", func() { mg.Generation++; delete(s.installed, "citext") }, 1},
 		{"it is still missing", func() {}, 1},
@@ -67,7 +67,7 @@ func TestVerifyAgain(t *testing.T) {
 		{"it is still rejected", func() {}, 1},
 		{"it is accepted", func() { app.Data["password"] = []byte(password); update(app) }, 0},
 		{"no change after the login", func() {}, 0},
-		{"the cache is empty", func() { e.Forget(mg) }, 1},
+		{"the cache is empty", func() { e.ForgetVerification(mg) }, 1},
 		{"the server rejects the password of the role", func() { mg.Generation++; s.accepts = nil }, 1},
 		{"it still rejects it", func() {}, 1},
 	} {

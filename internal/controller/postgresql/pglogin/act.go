@@ -25,7 +25,7 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	return managed.ExternalCreation{}, fail(mg, e.act(ctx, mg, e.facts))
 }
 
-// Update runs a revocation that Observe has requested, observes again, and then applies the spec.
+// Update runs the revocation that Observe has stored in e, observes again, and applies the spec with the new e.facts.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
 	if f := e.revocation; f != nil {
 		if err := e.revoke(ctx, f); err != nil {
@@ -39,8 +39,9 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 			return managed.ExternalUpdate{}, fail(mg, role.Errorf(v1alpha1.ReasonInUse, "role %q has regained its access", e.Names.Role))
 		}
 	}
-	err := role.Update(ctx, mg, e, func() error { return fail(mg, e.act(ctx, mg, e.facts)) }, func() bool { return e.facts.MustEndAccess(mg) })
-	return managed.ExternalUpdate{}, err
+	act := func() error { return fail(mg, e.act(ctx, mg, e.facts)) }
+	mustActAgain := func() bool { return e.facts.MustEndAccess(mg) }
+	return managed.ExternalUpdate{}, role.Update(ctx, mg, e, act, mustActAgain)
 }
 
 // act ends access that is due, and applies the spec unless it is blocked. Without a password, it only
@@ -53,7 +54,7 @@ func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts)
 		}
 	}
 	err := e.EndAccess(ctx, mg, f)
-	if f.Blocked != nil || !f.Credential.Issued() && !demoted(mg, f.Server) {
+	if f.Blocked != nil || (!f.Credential.Issued() && !demoted(mg, f.Server)) {
 		return err
 	}
 	return errors.Join(err, e.apply(ctx, mg, f))
@@ -62,7 +63,7 @@ func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts)
 // apply creates or changes the roles and their privileges. The client checks the owner of each role,
 // and changes only what differs.
 func (e *external) apply(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) error {
-	e.Forget(mg)
+	e.ForgetVerification(mg)
 	if err := e.RevokeReplaced(ctx, mg, f); err != nil {
 		return err
 	}
@@ -80,7 +81,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fact
 	// ErrLoginAtLimit means that the role is applied, but the grants wait for a free connection of the owner.
 	// The password is still proven then, unless the role must lose privileges.
 	err = e.instance.EnsureLogin(ctx, f.Reservation, spec, databaseOwner)
-	roleApplied := err == nil || errors.Is(err, postgresql.ErrLoginAtLimit) && !demoted(mg, f.Server)
+	roleApplied := err == nil || (errors.Is(err, postgresql.ErrLoginAtLimit) && !demoted(mg, f.Server))
 	if !roleApplied || !f.Credential.Issued() {
 		return err
 	}
@@ -124,8 +125,8 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	switch { // Cases that only set a condition keep the role, so the runtime calls Delete again.
 	case errors.Is(err, postgresql.ErrRestoredCopy):
 		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
-	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg):
-		// The role was replaced. Users cannot choose Retain for a removed login, so the provider does.
+	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg): // The spec of its composite no longer lists the login.
+		// Another role has this name now. Users cannot choose Retain for such a login, so the provider does.
 		return managed.ExternalDelete{}, fail(mg, e.instance.RetainRole(ctx, *r))
 	case err != nil && !ownerLoginFailed && !errors.Is(err, postgresql.ErrNotFound):
 		return managed.ExternalDelete{}, fail(mg, err)
@@ -134,7 +135,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message))
 	case waitsForDatabase:
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonInUse, fmt.Sprintf("waiting for the deletion of PGDatabase %q", db.GetName())))
-	default: // A role that still has privileges stays, without LOGIN.
+	default: // Success, a missing database, or an owner role that cannot log in. A role with privileges stays, without LOGIN.
 		return managed.ExternalDelete{}, fail(mg, e.Drop(ctx, mg, *r))
 	}
 	return managed.ExternalDelete{}, nil

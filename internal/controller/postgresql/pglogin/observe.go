@@ -27,8 +27,8 @@ import (
 // Then it gathers the facts, decides what to change, verifies the login if nothing differs, and reports.
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
-		exists, err := e.MustDrop(ctx, mg, func() (*postgresql.Reservation, error) { return e.Held(ctx, mg) }, e.instance.RetainRole)
-		return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, connect.WithReason(err, group.ReasonOf(err))
+		mustDrop, err := e.MustDrop(ctx, mg, func() (*postgresql.Reservation, error) { return e.Held(ctx, mg) }, e.instance.RetainRole)
+		return managed.ExternalObservation{ResourceExists: mustDrop, ResourceUpToDate: mustDrop}, connect.WithReason(err, group.ReasonOf(err))
 	}
 	server, err := e.instance.Observe(ctx, e.Names)
 	if err == nil {
@@ -37,9 +37,9 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.E
 	switch {
 	case err != nil:
 		return observeError(mg, err)
-	case e.revocation != nil:
+	case e.revocation != nil: // Update ends the access.
 		return managed.ExternalObservation{ResourceExists: true, Diff: "access"}, nil
-	case removed(mg):
+	case removed(mg): // The spec of the composite no longer lists it. This reason lets the composite delete the object.
 		setup.Mark(mg, xpv2.Deleting())
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	case expired(mg, server.Time) && !hasAccess(server):
@@ -56,7 +56,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.E
 	if err != nil {
 		return observeError(mg, err)
 	}
-	p, err := e.Complete(ctx, mg, f,
+	p, err := e.DecideAndVerify(ctx, mg, f,
 		func() *role.Plan { return decide(mg, f) },
 		func(v *role.Verification) error { return e.verify(ctx, mg, f, v) })
 	if err != nil {
@@ -76,7 +76,8 @@ func observeError(mg *v1alpha1.PGLogin, err error) (managed.ExternalObservation,
 	return managed.ExternalObservation{}, connect.WithReason(err, group.ReasonOf(err))
 }
 
-// gather completes the facts. It continues for a blocked login that has a role, whose access may have to end.
+// gather completes the facts. It returns failed reads, and puts the first problem that a user must fix
+// into f.Blocked. It continues for a blocked login that has a role, whose access may have to end.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts) (err error) {
 	f.Blocked = e.checkDatabase(mg, f.Server)
 	if f.Blocked != nil && !e.Holds(mg, f.Server.RoleRow) {
@@ -87,15 +88,16 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fac
 	}
 	conflict := f.Server.CheckRoles(f.Reservation)
 	f.Blocked = cmp.Or(f.Blocked, e.Explain(ctx, mg, f.Reservation, conflict), role.CheckConnectionLimit(mg, f.Server.Role, e.Config))
-	if conflict == nil {
-		err = e.GatherCredentials(ctx, mg, f)
+	if conflict == nil { // The roles belong to this object, or are free.
+		if err := e.GatherCredentials(ctx, mg, f); err != nil {
+			return err
+		}
 	}
-	if err == nil {
-		// Check without a cache that the composite still has this object. Otherwise the provider disables
-		// the role as an unlisted login, and an update must not enable it again.
-		_, err = owner.Composite(ctx, e.Live, mg, v1alpha1.PGLoginGroupVersionKind)
+	// This fails if the composite no longer lists the object. An update must not enable such a login again.
+	if _, err := owner.Composite(ctx, e.Live, mg, v1alpha1.PGLoginGroupVersionKind); err != nil {
+		return err
 	}
-	if err == nil && f.Blocked == nil {
+	if f.Blocked == nil {
 		f.Blocked, err = e.SecretConflict(ctx, mg)
 	}
 	return err
@@ -187,7 +189,7 @@ func (e *external) checkAsOwner(ctx context.Context, mg *v1alpha1.PGLogin, f *ro
 			return check
 		}
 	}
-	return postgresql.AccessCheck{Granted: e.Cached(mg, f) != nil}
+	return postgresql.AccessCheck{Granted: e.LastGoodVerification(mg, f) != nil}
 }
 
 func loginSpec(mg *v1alpha1.PGLogin, f *role.Facts) postgresql.LoginSpec {

@@ -54,13 +54,13 @@ func (e *external) dueRevocation(ctx context.Context, mg *v1alpha1.PGLogin, serv
 	}
 	f = &role.Facts{Server: server}
 	switch {
-	case e.Holds(mg, server.RoleRow):
+	case e.Holds(mg, server.RoleRow): // The registry records the role for this object.
 		f.Reservation = postgresql.Reservation{Names: e.Names, Owner: server.RoleRow.Owner}
-	case e.checkDatabase(mg, server) == nil: // The role can be from an earlier object, or adoptable.
+	case e.checkDatabase(mg, server) == nil: // The database is the right one, so the check below decides whether this object can adopt the role.
 		if f.Reservation, err = e.Reservation(ctx, mg, server); err != nil {
 			return nil, err
 		}
-	default:
+	default: // Nothing connects the role to this object.
 		return nil, nil
 	}
 	if err := server.Check(postgresql.KindRole, f.Reservation); errors.Is(err, postgresql.ErrIdentityChanged) || errors.Is(err, postgresql.ErrConflict) {
@@ -85,9 +85,8 @@ func (e *external) revoke(ctx context.Context, f *role.Facts) error {
 	return e.instance.ForgetAccess(ctx, f.Reservation)
 }
 
-// secureOwnerRole closes a way back: a login with the access Owner can set the password of the owner
-// role, and log in with it. If the expected password still works, that has not happened, because only the
-// provider can restore it and ends all sessions when it does. Otherwise the owner role is revoked.
+// secureOwnerRole revokes the owner role if its password was changed. A login with the access Owner can
+// set that password and log in with it. Only the provider can restore the password, and it ends all sessions then.
 func (e *external) secureOwnerRole(ctx context.Context) error {
 	if e.database == nil {
 		return nil
@@ -104,26 +103,27 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	owner := postgresql.Credential{Username: names.Role}
+	var password string // The one that the provider gave the owner role.
 	switch {
 	case current.Login == names.Role || !current.Issued():
-		owner.Password, err = current.ReadCurrent(ctx)
-	case current.Earlier != nil && f.RoleRow.CredentialVersion != "": // The owner role is the previous login of a rotation.
-		owner.Password, err = current.Earlier(ctx, f.RoleRow.CredentialVersion)
+		password, err = current.ReadIfLatest(ctx)
+	case current.Earlier != nil && f.RoleRow.CredentialVersion != "": // A rotation has replaced it, and the source keeps earlier versions.
+		password, err = current.Earlier(ctx, f.RoleRow.CredentialVersion)
 	default:
 		err = role.Errorf(v1alpha1.ReasonInUse, "the provider cannot check the password of this previous login: end it, or wait for its deadline")
 	}
 	if err != nil {
 		return err
 	}
-	if err := e.instance.LogIn(ctx, owner, names.Database); !errors.Is(err, postgresql.ErrPasswordRejected) {
-		return err
+	err = e.instance.LogIn(ctx, postgresql.Credential{Username: names.Role, Password: password}, names.Database)
+	if changed := errors.Is(err, postgresql.ErrPasswordRejected); !changed {
+		return err // nil if the password still works.
 	}
 	r := postgresql.Reservation{Names: names, Owner: f.RoleRow.Owner}
 	if err := e.instance.Revoke(ctx, r); err != nil || current.Login != names.Role {
 		return err // A previous login stays revoked. The current one gets its password and LOGIN back.
 	}
-	return e.instance.EnsureRole(ctx, r, postgresql.RoleSpec{ConnectionLimit: f.Role.ConnectionLimit, Password: owner.Password})
+	return e.instance.EnsureRole(ctx, r, postgresql.RoleSpec{ConnectionLimit: f.Role.ConnectionLimit, Password: password})
 }
 
 // warnOfGrants names the other roles with access to the database, after a login that could grant it

@@ -18,7 +18,8 @@ import (
 // and then those of Delete. An object only drops or retains what it holds: rows in the ownership registry
 // that contain its UID.
 
-// Update calls act and observes the result, so that Ready is correct without another reconcile.
+// Update calls act and observes the result, so that Ready is correct without another reconcile. That
+// Observe can find a new credential delivered, so the previous one needs its deadline: then both run again.
 func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalClient[T], act func() error, mustEndAccess func() bool) error {
 	actAndObserve := func() error {
 		if err := act(); err != nil {
@@ -33,7 +34,7 @@ func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalCl
 	if err := actAndObserve(); err != nil || !mustEndAccess() {
 		return err
 	}
-	return actAndObserve() // The Secret already has the new credential, so the previous one gets its deadline.
+	return actAndObserve()
 }
 
 // RevokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
@@ -42,16 +43,17 @@ func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalCl
 func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) error {
 	r, server := f.Role(f.Credential.Login)
 	registered := server.Role != nil && server.RoleRow != nil
-	if !specOf(mg).SecondLogin.KeepsUsername() || !f.Credential.Issued() || !registered || f.proven() {
+	hasNewPassword := registered && f.Credential.Issued() && !f.proven()
+	if !specOf(mg).SecondLogin.KeepsUsername() || !hasNewPassword {
 		return nil
 	}
-	password, err := f.Credential.ReadCurrent(ctx)
+	password, err := f.Credential.ReadIfLatest(ctx)
 	if err != nil {
 		return err
 	}
 	// A new version can have the same password. Other login errors are drift that later steps repair.
 	switch err := c.Server.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database); {
-	case errors.Is(err, postgresql.ErrPasswordRejected):
+	case errors.Is(err, postgresql.ErrPasswordRejected): // Also for a revoked role, whose password has expired.
 		return c.Server.Revoke(ctx, r)
 	case errors.Is(err, postgresql.ErrUnreachable), errors.Is(err, postgresql.ErrTooManyConnections):
 		return err
@@ -66,9 +68,10 @@ func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error
 	if server.Role == nil {
 		return f.Credential.Read(ctx)
 	}
-	regainsAccess := !server.Role.Login || server.Role.ValidUntil != nil && !f.proven()
+	reused := server.Role.ValidUntil != nil && !f.proven() // A rotation returns to a role whose password has a deadline.
+	regainsAccess := !server.Role.Login || reused
 	if name == f.Credential.Login && regainsAccess {
-		return f.Credential.ReadCurrent(ctx)
+		return f.Credential.ReadIfLatest(ctx)
 	}
 	return "", nil
 }
@@ -114,7 +117,7 @@ func (c *Client) applySecondLogin(ctx context.Context, mg setup.Object, f *Facts
 func (c *Client) replacePassword(ctx context.Context, mg setup.Object, f *Facts) (err error) {
 	r, server := f.Role(f.Credential.Login)
 	spec := f.RoleSpec(mg, r.Role)
-	if spec.Password, err = f.Credential.ReadCurrent(ctx); err != nil {
+	if spec.Password, err = f.Credential.ReadIfLatest(ctx); err != nil {
 		return err
 	}
 	if server.Role != nil && server.Role.HasMembers {

@@ -46,9 +46,9 @@ type Credential struct {
 	// Earlier returns the password of an earlier version ID. It is nil if the source has no history.
 	Earlier func(ctx context.Context, id string) (string, error)
 
-	// leakedAt returns the last leak before this version was issued, or nil.
-	leakedAt func(context.Context) *metav1.Time
-	values   []string // The cached result of Get: the password, and perhaps the user name.
+	// confirmedLeak returns the last leak before this version was issued, or nil.
+	confirmedLeak func(context.Context) *metav1.Time
+	values        []string // The cached result of Get: the password, and perhaps the user name.
 }
 
 func missing(format string, args ...any) *Credential {
@@ -74,10 +74,10 @@ func (c *Credential) Read(ctx context.Context) (password string, err error) {
 	return c.values[0], nil
 }
 
-// ReadCurrent is like Read, for a password that replaces another one or ends its login. It fails if
+// ReadIfLatest is like Read, for a password that replaces another one or ends its login. It fails if
 // the version in the cache is not the current one, for example shortly after a start. Otherwise, an
 // earlier password could replace the one that applications use.
-func (c *Credential) ReadCurrent(ctx context.Context) (string, error) {
+func (c *Credential) ReadIfLatest(ctx context.Context) (string, error) {
 	if c.CheckCurrent != nil {
 		if err := c.CheckCurrent(ctx); err != nil {
 			return "", err
@@ -103,7 +103,7 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[
 	if err != nil || !cred.Issued() {
 		return cred, err
 	}
-	if leak := s.leakedAt(); leak != nil && commonv1alpha1.Later(leak, cred.leakedAt(ctx)) {
+	if leak := s.leakedAt(); leak != nil && commonv1alpha1.Later(leak, cred.confirmedLeak(ctx)) { // It was issued before the leak in the spec.
 		return missing("the password has leaked: waiting for a new one with leakedAt %s in %q", leak.UTC().Format(time.RFC3339), ref.Name), nil
 	}
 	login, known := proven[cred.Version.ID]
@@ -113,14 +113,14 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[
 		return cred, nil
 	}
 
-	_, err = cred.Read(ctx)
+	_, err = cred.Read(ctx) // This fills cred.values.
 	if inSecret && connect.ReasonOf(err, "") == v1alpha1.ReasonCredentialNotReady {
 		return &Credential{Missing: err}, nil // The next change of the Secret triggers a reconcile.
 	}
 	if err != nil || s.SecondLogin == nil {
 		return cred, err
 	}
-	cred.Login = cred.values[1]
+	cred.Login = cred.values[1] // The user name.
 	if cred.Login != s.Name && cred.Login != s.SecondLogin.Name {
 		return missing("the user name that belongs to the password must be %q or %q: the roles keep their passwords", s.Name, s.SecondLogin.Name), nil
 	}
@@ -149,7 +149,7 @@ func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, k
 		}
 		return t
 	}
-	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakedAt: leakedAt}, nil
+	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, confirmedLeak: leakedAt}, nil
 }
 
 func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
@@ -167,7 +167,7 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 			v, err := baosecret.Read(ctx, c.OpenBao, s, keys...)
 			return v, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
 		},
-		leakedAt: func(context.Context) *metav1.Time { return s.Status.AtProvider.RotationLeakedAt },
+		confirmedLeak: func(context.Context) *metav1.Time { return s.Status.AtProvider.RotationLeakedAt },
 		Earlier: func(ctx context.Context, id string) (password string, err error) {
 			earlier := s.DeepCopy()
 			if earlier.Status.AtProvider.Version, err = strconv.ParseInt(path.Base(id), 10, 64); err != nil { // See versionOf.

@@ -89,9 +89,9 @@ func TestCredential(t *testing.T) {
 	}
 }
 
-// TestReadCurrent verifies that a password is not read if the cache has an earlier version of the
+// TestReadIfLatest verifies that a password is not read if the cache has an earlier version of the
 // BaoSecret.
-func TestReadCurrent(t *testing.T) {
+func TestReadIfLatest(t *testing.T) {
 	bao := func(version int64) client.Object {
 		s := &openbaov1alpha1.BaoSecret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "bao"}}
 		s.Status.AtProvider.Version = version
@@ -104,7 +104,7 @@ func TestReadCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.ReadCurrent(t.Context()); !errors.Is(err, errPasswordChanged) {
+	if _, err := c.ReadIfLatest(t.Context()); !errors.Is(err, errPasswordChanged) {
 		t.Errorf("want %v, got %v", errPasswordChanged, err)
 	}
 }

@@ -87,10 +87,11 @@ func (p *previousLogin) deadline() time.Time {
 	return end
 }
 
-// status returns the login with its deadlines. It has none until the current credential is delivered.
+// status returns the login with its deadlines: it ends at KeptUntil if it is unused, and at ValidUntil in
+// any case. It is Overdue if it is still used after half of the time for which it is sure to work.
 func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 	s := p.PreviousLogin
-	if p.keep || !p.superseded && !delivered {
+	if overlapBegun := p.superseded || delivered; p.keep || !overlapBegun {
 		return &s
 	}
 	s.ValidUntil = statusTime(p.deadline())
@@ -115,7 +116,7 @@ func (c *Client) findUsers(ctx context.Context, mg setup.Object, p *previousLogi
 	if last := specOf(mg).status.PreviousLogin; last != nil && last.Name == p.Name {
 		p.LastUsedTime = last.LastUsedTime
 	}
-	now, quietPeriod := p.server.Time, min(p.minOverlap/4, maxQuietPeriod)
+	now, quietPeriod := p.server.Time, min(p.minOverlap/4, maxQuietPeriod) // A short overlap must leave time to become unused.
 	usedWithin := func(d time.Duration) bool { return p.LastUsedTime != nil && now.Sub(p.LastUsedTime.Time) < d }
 	sessions, err := c.Server.SessionsOf(ctx, p.Name, maxUsers)
 	for _, s := range sessions {
@@ -163,11 +164,11 @@ func keepsValue(pod *corev1.Pod, secret string, keys []string) bool {
 		return false
 	}
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		reads := func(key string) bool {
+		readsPassword := slices.ContainsFunc(keys, func(key string) bool {
 			return consume.HasVariable(c, secret, key) || consume.HasFile(&pod.Spec, c, secret, key)
-		}
-		once := func(u consume.Use) bool { return u.NeedsRestart || !consume.ReloadsFiles(pod, c, secret) }
-		if slices.ContainsFunc(keys, reads) && slices.ContainsFunc(consume.ContainerUses(&pod.Spec, c, consume.Target{Secret: secret}), once) {
+		})
+		onlyAtStart := func(u consume.Use) bool { return u.NeedsRestart || !consume.ReloadsFiles(pod, c, secret) }
+		if readsPassword && slices.ContainsFunc(consume.ContainerUses(&pod.Spec, c, consume.Target{Secret: secret}), onlyAtStart) {
 			return true
 		}
 	}

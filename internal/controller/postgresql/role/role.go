@@ -181,12 +181,13 @@ func (f *Facts) Role(name string) (postgresql.Reservation, *postgresql.Facts) {
 // RoleSpec returns the desired state of a role, without a password. Of two alternating roles, only
 // that of the current credential gets LOGIN.
 func (f *Facts) RoleSpec(mg setup.Object, name string) postgresql.RoleSpec {
-	s := postgresql.RoleSpec{ConnectionLimit: Limit(specOf(mg).ConnectionLimit), KeepLogin: f.Reservation.Second != "" && name != f.Credential.Login}
+	notCurrent := f.Reservation.Second != "" && name != f.Credential.Login
+	s := postgresql.RoleSpec{ConnectionLimit: Limit(specOf(mg).ConnectionLimit), NeverExtendAccess: notCurrent}
 	if l, ok := mg.(*v1alpha1.PGLogin); ok && l.Spec.ForProvider.ValidUntil != nil {
 		s.ValidUntil = l.Spec.ForProvider.ValidUntil.Truncate(time.Second)
 	}
 	if db, ok := mg.(*v1alpha1.PGDatabase); ok && db.Spec.ForProvider.Import == nil && f.Server.HasOldPassword() {
-		s.ConnectionLimit = f.Server.Role.ConnectionLimit // The limit in the spec may be only a default.
+		s.ConnectionLimit = f.Server.Role.ConnectionLimit // An import without options: the limit in the spec may be only a default.
 	}
 	if name != f.Reservation.Role {
 		s.ActsAs = f.Reservation.Role
@@ -213,9 +214,10 @@ func (f *Facts) CredentialDrift(mg setup.Object) (drift []string) {
 // CheckConnectionLimit fails if the spec exceeds the limit of the provider config. A role that already
 // has a higher limit can keep or lower it.
 func CheckConnectionLimit(mg setup.Object, role *postgresql.RoleFacts, cfg *connect.PostgresConfig) error {
+	const noLimit = -1
 	highest, want := int(cfg.Limits.ConnectionLimit), Limit(specOf(mg).ConnectionLimit)
-	within := func(limit int) bool { return limit == -1 || want != -1 && want <= limit }
-	if highest == 0 || within(highest) || role != nil && within(role.ConnectionLimit) {
+	within := func(limit int) bool { return limit == noLimit || (want != noLimit && want <= limit) }
+	if configured := highest != 0; !configured || within(highest) || (role != nil && within(role.ConnectionLimit)) {
 		return nil
 	}
 	return Errorf(v1alpha1.ReasonLimitExceeded, "connectionLimit %d exceeds the highest value that %s allows: set it to a value from 1 to %d",
@@ -257,13 +259,35 @@ func (p *Plan) add(c xpv2.Condition, warn bool) {
 	}
 }
 
-// Decide returns the plan for roles that exist, given their drift on the server.
+// DecideAndVerify returns the final plan. It calls decide again after each step that adds to the facts: the
+// verification if the plan requests it, and the check for a restored copy if the plan has changes.
+// A restored copy of the Kubernetes cluster must not change a server that the original still uses.
+// With an error, it returns the last plan.
+func (c *Client) DecideAndVerify(ctx context.Context, mg setup.Object, f *Facts, decide func() *Plan, logIn func(*Verification) error) (p *Plan, err error) {
+	p = decide()
+	if p.Verify {
+		if f.Verification, err = c.Verify(ctx, mg, f, logIn); err != nil {
+			return p, err
+		}
+		p = decide()
+	}
+	if p.Exists && p.UpToDate {
+		return p, nil
+	}
+	if err = c.Server.CheckCopy(ctx); errors.Is(err, postgresql.ErrRestoredCopy) {
+		f.Blocked = err // The decide of each kind returns a blocked plan for this.
+		return decide(), nil
+	}
+	return p, err
+}
+
+// Decide returns the plan for roles that exist, given their drift on the server. It requests a missing Verification from DecideAndVerify.
 func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
 	v := f.Verification
 	switch {
 	case len(drift) > 0:
 		return &Plan{Exists: true, Diff: drift}
-	case v == nil && f.MustEndAccess(mg): // This must not wait for a verification.
+	case v == nil && f.MustEndAccess(mg): // The end of a leaked or previous login must not wait for a verification.
 		return &Plan{Exists: true, Diff: []string{EndAccessFirst.Diff}}
 	case v == nil:
 		return &Plan{Exists: true, Verify: true}
@@ -300,28 +324,6 @@ func (p *Plan) AddReady(steps ...xpv2.ConditionType) {
 		}
 	}
 	p.Conditions = append(p.Conditions, xpv2.Available())
-}
-
-// Complete returns the final plan. It calls decide again after each step that adds to the facts: the
-// verification if the plan requests it, and the check for a restored copy if the plan has changes.
-// A restored copy of the Kubernetes cluster must not change a server that the original still uses.
-// With an error, it returns the last plan.
-func (c *Client) Complete(ctx context.Context, mg setup.Object, f *Facts, decide func() *Plan, logIn func(*Verification) error) (p *Plan, err error) {
-	p = decide()
-	if p.Verify {
-		if f.Verification, err = c.Verify(ctx, mg, f, logIn); err != nil {
-			return p, err
-		}
-		p = decide()
-	}
-	if p.Exists && p.UpToDate {
-		return p, nil
-	}
-	if err = c.Server.CheckCopy(ctx); errors.Is(err, postgresql.ErrRestoredCopy) {
-		f.Blocked = err
-		return decide(), nil
-	}
-	return p, err
 }
 
 // Report writes the verification and the conditions into the status, and returns the observation.

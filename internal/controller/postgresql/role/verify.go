@@ -54,14 +54,14 @@ func (c *Client) inputsOf(mg setup.Object, f *Facts) string {
 	return fmt.Sprintln(mg.GetGeneration(), f.Credential.Version.ID, f.Server.Role.OID, f.Server.Database.OID, config.GetUID(), config.GetGeneration())
 }
 
-// Remember caches a verification that has just been completed.
-func (c *Client) Remember(mg setup.Object, f *Facts, v *Verification) {
+// RememberVerification caches a verification that has just been completed.
+func (c *Client) RememberVerification(mg setup.Object, f *Facts, v *Verification) {
 	v.At, v.inputs = time.Now(), c.inputsOf(mg, f)
 	c.verifications.Store(mg.GetUID(), v)
 }
 
-// Cached returns the last verification if it found no problem and its inputs are the same, or nil.
-func (c *Client) Cached(mg setup.Object, f *Facts) *Verification {
+// LastGoodVerification returns the last verification if it found no problem and its inputs are the same, or nil.
+func (c *Client) LastGoodVerification(mg setup.Object, f *Facts) *Verification {
 	last, _ := c.verifications.Load(mg.GetUID())
 	v, ok := last.(*Verification)
 	sameInputs := ok && v.inputs == c.inputsOf(mg, f)
@@ -71,8 +71,8 @@ func (c *Client) Cached(mg setup.Object, f *Facts) *Verification {
 	return nil
 }
 
-// Forget makes the next reconcile verify everything again.
-func (c *Connector) Forget(mg client.Object) {
+// ForgetVerification makes the next reconcile verify everything again.
+func (c *Connector) ForgetVerification(mg client.Object) {
 	c.verifications.Delete(mg.GetUID())
 	c.deliveredSecrets.Delete(mg.GetUID())
 }
@@ -80,21 +80,21 @@ func (c *Connector) Forget(mg client.Object) {
 // Verify calls logIn, which proves the password and inspects the database, and then checks the Secret
 // of the login check. It only repeats what has failed, changed, or is due.
 func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn func(*Verification) error) (*Verification, error) {
-	v := c.Cached(mg, f)
+	v := c.LastGoodVerification(mg, f)
 	if v != nil {
 		v.Overdue = time.Since(v.At) >= c.maxVerificationAge
 	}
 	// A routine verification does not take the application's last free connection.
-	if v == nil || v.Overdue && !f.Server.FewConnections {
+	if v == nil || (v.Overdue && !f.Server.FewConnections) {
 		v = &Verification{}
 		switch err := logIn(v); {
 		case errors.Is(err, postgresql.ErrPasswordRejected):
-			c.Forget(mg)
+			c.ForgetVerification(mg)
 			return &Verification{PasswordRejected: true}, nil
 		case err != nil:
 			return nil, err
 		}
-		c.Remember(mg, f, v)
+		c.RememberVerification(mg, f, v)
 	}
 	// After an error, there is no result. Otherwise the status could get a new version while LoginVerified
 	// is about the previous one, and the previous password could expire before the new one is delivered.
@@ -104,7 +104,7 @@ func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn fu
 	return v, nil
 }
 
-// checkLogin sets v.LoginCheck, unless the same version of the Secret has passed before.
+// checkLogin sets v.LoginCheck, unless the same version of the Secret has passed. v is the cache entry, so the result lasts.
 func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
 	check := specOf(mg).loginCheck
 	if check == nil {
@@ -112,7 +112,8 @@ func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *V
 	}
 	secret := types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name}
 	version, err := c.Secrets.Version(ctx, secret)
-	if err != nil || v.LoginCheck.Reason == v1alpha1.ReasonPassed && v.SecretVersion == version {
+	alreadyPassed := v.LoginCheck.Reason == v1alpha1.ReasonPassed && v.SecretVersion == version
+	if err != nil || alreadyPassed {
 		return err
 	}
 	v.SecretVersion, v.withheld = version, false
@@ -131,7 +132,7 @@ func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types
 	if _, ok := errors.AsType[*connect.MissingSecretError](err); ok {
 		return Failed(t, v1alpha1.ReasonSecretNotReady, err.Error()), nil
 	}
-	password := ""
+	password := "" // It stays empty if the source has no password yet.
 	if err == nil && proven.Issued() {
 		password, err = proven.Read(ctx)
 	}
@@ -144,7 +145,7 @@ func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types
 		return Failed(t, v1alpha1.ReasonLoginRejected, fmt.Sprintf("the user name in the Secret is not %q", c.Names.Role)), nil
 	case proven.Issued() && user.Username != proven.Login:
 		return Failed(t, v1alpha1.ReasonPending, "the Secret still has the previous credential"), nil
-	case user.Password != password:
+	case user.Password != password: // Not the proven password, so only a login can tell.
 		if err := c.Server.LogIn(ctx, user, c.Names.Database); errors.Is(err, postgresql.ErrLoginRejected) {
 			return Failed(t, v1alpha1.ReasonLoginRejected, err.Error()), nil
 		} else if err != nil {
@@ -154,10 +155,11 @@ func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types
 	return c.verifyEndpoint(ctx, mg, user), nil
 }
 
-// verifyBeforeDelivery tries a new credential at the address for applications, unless the previous one has
-// already ended. If that fails, the status does not get its version, so the composite does not deliver it.
+// verifyBeforeDelivery tries a new credential at the address for applications. If that fails, it sets
+// v.withheld: the status does not get the new version, so the composite does not deliver it.
 func (c *Client) verifyBeforeDelivery(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
-	if f.previous == nil || specOf(mg).status.CredentialVersion.ID == f.Credential.Version.ID {
+	alreadyInStatus := specOf(mg).status.CredentialVersion.ID == f.Credential.Version.ID
+	if f.previous == nil || alreadyInStatus { // Without a previous login, applications have nothing to fall back on.
 		return nil
 	}
 	password, err := f.Credential.Read(ctx)

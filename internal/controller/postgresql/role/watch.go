@@ -33,7 +33,7 @@ func (c *Connector) Watches(kind client.Object, list resource.ManagedList, bySec
 		b.Watches(&openbaov1alpha1.BaoSecret{}, c.EnqueueUsers(list, byBaoSecret), builder.WithPredicates(predicate.Funcs{UpdateFunc: credentialChanged}))
 		// Some deletions do not call Observe, for example without a provider config.
 		b.Watches(kind, handler.Funcs{DeleteFunc: func(_ context.Context, e ctrlevent.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			c.Forget(e.Object)
+			c.ForgetVerification(e.Object)
 		}})
 	}
 }

@@ -5,6 +5,7 @@
 package usage
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -231,29 +232,30 @@ const (
 	minConnectionChange = 10
 )
 
-// Report returns the usage for the status of a PGDatabase. It returns the current one unless it has changed
+// Report returns the usage for the status of a PGDatabase. It keeps the reported one unless it has changed
 // significantly, because Crossplane reconciles a Tenant after each update of its PGDatabase.
 func (m *Meter) Report(db *v1alpha1.PGDatabase) *v1alpha1.UsageObservation {
-	current := db.Status.AtProvider.Usage
-	u, measured := m.Of(db.GetUID())
-	was := v1alpha1.UsageObservation{ConnectionLimit: int32(u.ConnectionLimit)}
-	if current != nil {
-		was = *current
+	reported := db.Status.AtProvider.Usage
+	measured, ok := m.Of(db.GetUID())
+	if !ok {
+		return reported
 	}
-	size, _ := resource.ParseQuantity(was.Size) // Zero for an empty or invalid value.
-	sizeChanged := u.Size > 0 && differs(u.Size, size.Value(), minSizeChange, size.Value())
-	connectionsChanged := differs(int64(u.Connections), int64(was.Connections), minConnectionChange, int64(u.ConnectionLimit))
-	if changed := sizeChanged || connectionsChanged || was.ConnectionLimit != int32(u.ConnectionLimit); !measured || !changed {
-		return current
+	limit := int32(measured.ConnectionLimit)
+	last := cmp.Or(reported, &v1alpha1.UsageObservation{ConnectionLimit: limit}) // The limit alone is not worth a first report.
+	lastSize, _ := resource.ParseQuantity(last.Size)                             // Zero for an empty or invalid value.
+	sizeChanged := measured.Size > 0 && distance(measured.Size, lastSize.Value()) >= max(minSizeChange, lastSize.Value()/5)
+	connectionsChanged := distance(int64(measured.Connections), int64(last.Connections)) >= max(minConnectionChange, int64(limit)/5)
+	if !sizeChanged && !connectionsChanged && last.ConnectionLimit == limit {
+		return reported
 	}
-	if u.Size > 0 {
-		was.Size = format(u.Size)
+	next := &v1alpha1.UsageObservation{Size: last.Size, Connections: int32(measured.Connections), ConnectionLimit: limit}
+	if measured.Size > 0 { // The size is measured less often, and can be unknown.
+		next.Size = format(measured.Size)
 	}
-	return &v1alpha1.UsageObservation{Size: was.Size, Connections: int32(u.Connections), ConnectionLimit: int32(u.ConnectionLimit)}
+	return next
 }
 
-// differs reports whether a and b differ by at least minimum and by at least 20% of whole.
-func differs(a, b, minimum, whole int64) bool { return max(a-b, b-a) >= max(minimum, whole/5) }
+func distance(a, b int64) int64 { return max(a-b, b-a) }
 
 // format rounds a size up to whole mebibytes, or from 10Gi on to whole gibibytes.
 func format(size int64) string {
