@@ -44,7 +44,7 @@ func TestListOrderIsIgnored(t *testing.T) {
 }
 
 // TestStatusAfterConditions verifies that the status changes only after the conditions, with a
-// short TTL until then. See composite.WriteConditionsFirst.
+// short TTL until then. See composite.KeepStatusWhileConditionsChange.
 func TestStatusAfterConditions(t *testing.T) {
 	violated := object(t, checked, verdict("KeysValid", "False", "TooShort", 9), verdict("Satisfied", "False", "TooShort", 9))
 	shown := func(contract *structpb.Struct) map[string]any {

@@ -29,32 +29,28 @@ func Convert(namespaced *structpb.Struct) (xr, claim *structpb.Struct) {
 	metadata := section(obj, "metadata")
 	kind, _ := obj["kind"].(string)
 	name, _ := metadata["name"].(string)
-	ref := func(more map[string]any) map[string]any {
-		out := map[string]any{"apiVersion": obj["apiVersion"]}
-		maps.Copy(out, more)
-		return out
-	}
+	xrKind, xrName := "X"+kind, name+suffix
 
-	userSpec := section(obj, "spec")
-	delete(userSpec, "crossplane")
-	userSpec["compositionRef"] = map[string]any{"name": "composition"}
-	xrSpec, claimSpec := maps.Clone(userSpec), maps.Clone(userSpec)
-	xrSpec["claimRef"] = ref(map[string]any{"kind": kind, "namespace": metadata["namespace"], "name": name})
-	xrSpec["resourceRefs"] = []any{}
-	claimSpec["resourceRef"] = ref(map[string]any{"kind": "X" + kind, "name": name + suffix})
+	// Both objects have the user's spec. Crossplane's own fields are at its top level.
+	spec := section(obj, "spec")
+	delete(spec, "crossplane")
+	spec["compositionRef"] = map[string]any{"name": "composition"}
 
-	xrObject := maps.Clone(obj)
-	xrObject["kind"], xrObject["spec"] = "X"+kind, xrSpec
-	xrMetadata := maps.Clone(metadata)
-	delete(xrMetadata, "namespace")
-	xrMetadata["name"], xrMetadata["uid"], xrMetadata["generation"] = name+suffix, UID, Generation
-	xrMetadata["labels"] = map[string]any{
-		"crossplane.io/claim-name": name, "crossplane.io/claim-namespace": metadata["namespace"], "crossplane.io/composite": name + suffix,
-	}
-	xrObject["metadata"] = xrMetadata
-	claimObject := maps.Clone(obj)
-	claimObject["spec"] = claimSpec
-	return structOf(xrObject), structOf(claimObject)
+	// The claim is the original object with a reference to the composite resource.
+	claimSpec := maps.Clone(spec)
+	claimSpec["resourceRef"] = map[string]any{"apiVersion": obj["apiVersion"], "kind": xrKind, "name": xrName}
+	obj["spec"] = claimSpec
+	claim = structOf(obj) // A deep copy.
+
+	// The composite resource has its own kind and metadata, and a reference to the claim.
+	namespace := metadata["namespace"]
+	spec["claimRef"] = map[string]any{"apiVersion": obj["apiVersion"], "kind": kind, "namespace": namespace, "name": name}
+	spec["resourceRefs"] = []any{}
+	delete(metadata, "namespace")
+	metadata["name"], metadata["uid"], metadata["generation"] = xrName, UID, Generation
+	metadata["labels"] = map[string]any{"crossplane.io/claim-name": name, "crossplane.io/claim-namespace": namespace, "crossplane.io/composite": xrName}
+	obj["kind"], obj["metadata"], obj["spec"] = xrKind, metadata, spec
+	return structOf(obj), claim
 }
 
 // Request converts a request. The new request has the claim as a required resource.
@@ -110,8 +106,8 @@ func structOf(obj map[string]any) *structpb.Struct {
 	return s
 }
 
-// SameResponse verifies that a function has the same response for a claim. It ignores invalid
-// manifests.
+// SameResponse verifies that a function has the same response for a claim. It skips invalid
+// requests: those with an incomplete manifest, or with an input, which no function accepts.
 func SameResponse(tb testing.TB, f fnv1.FunctionRunnerServiceServer, namespaced *fnv1.RunFunctionRequest, want *fnv1.RunFunctionResponse) {
 	tb.Helper()
 	xr := namespaced.GetObserved().GetComposite().GetResource().AsMap()
@@ -129,23 +125,23 @@ func SameResponse(tb testing.TB, f fnv1.FunctionRunnerServiceServer, namespaced 
 		tb.Fatalf("with a claim: unexpected error: %v", err)
 	}
 	got = proto.CloneOf(got)
-	for i, r := range want.GetResults() {
-		if r.GetSeverity() != fnv1.Severity_SEVERITY_FATAL {
-			continue
-		}
-		// Errors must also be events of the claim.
-		if event := got.GetResults()[i]; event.GetTarget() != fnv1.Target_TARGET_COMPOSITE_AND_CLAIM || event.GetMessage() != r.GetMessage() {
-			tb.Errorf("with a claim: got event %q, want %q", event, r.GetMessage())
+	// The response for a claim has a warning for the claim right before the fatal result, which is
+	// the last result. Verify that warning, and remove it before the comparison.
+	isFatal := func(r *fnv1.Result) bool { return r.GetSeverity() == fnv1.Severity_SEVERITY_FATAL }
+	if i := slices.IndexFunc(want.GetResults(), isFatal); i >= 0 {
+		warning, fatal := got.GetResults()[i], want.GetResults()[i]
+		if warning.GetTarget() != fnv1.Target_TARGET_COMPOSITE_AND_CLAIM || warning.GetMessage() != fatal.GetMessage() {
+			tb.Errorf("with a claim: got event %q, want %q", warning, fatal.GetMessage())
 		}
 		got.Results = slices.Delete(got.GetResults(), i, i+1)
 	}
 	// Only the response for a claim requires the claim. Remove that before the comparison.
 	required := got.GetRequirements().GetResources()
-	claimRequired := required["claim"] != nil
+	if required["claim"] == nil {
+		tb.Fatal("with a claim: the claim is not required")
+	}
 	delete(required, "claim")
-	if !claimRequired {
-		tb.Error("with a claim: the claim is not required")
-	} else if len(required) == 0 {
+	if len(required) == 0 {
 		got.Requirements = nil
 	}
 	if !proto.Equal(want, got) { // Much faster than cmp.Diff.

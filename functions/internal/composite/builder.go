@@ -47,11 +47,12 @@ type Composed[Spec, Status any] struct {
 	Name string
 	// GenerateName leaves the choice of a new name to Crossplane.
 	GenerateName bool
-	// Annotations are the desired annotations.
-	Annotations map[string]string
-	// Owned reduces an observed spec to the fields that the function owns, so that defaults and
-	// additions by users do not count as drift. If it is nil, all fields are compared.
-	Owned func(observed, desired Spec) Spec
+	// DesiredAnnotations go into the manifest. The observed annotations are in Metadata.
+	DesiredAnnotations map[string]string
+	// Normalize prepares a spec for the comparison that sets UpToDate, so that defaults, order and
+	// additions by users do not count as drift. Compose applies it to the observed and to the desired
+	// spec. The second argument shows which entries the function owns. Nil compares all fields.
+	Normalize func(spec, desired Spec) Spec
 	// UpToDate is true if the resource has the desired spec and is not being deleted.
 	UpToDate bool
 
@@ -63,7 +64,7 @@ type Composed[Spec, Status any] struct {
 // Get returns the composed resource with a composition resource name.
 func Get[Spec, Status any](b *Builder, resource string, gvk schema.GroupVersionKind) *Composed[Spec, Status] {
 	c := &Composed[Spec, Status]{
-		Name: names.Composed(b.Subject.Name, string(b.Subject.UID), resource), Annotations: map[string]string{},
+		Name: names.Composed(b.Subject.Name, string(b.Subject.UID), resource), DesiredAnnotations: map[string]string{},
 		builder: b, resource: resource, gvk: gvk,
 	}
 	o, err := Observe[Spec, Status](b.Subject, b.Observed, resource, gvk.Kind)
@@ -83,19 +84,20 @@ func (c *Composed[Spec, Status]) Compose(spec any) {
 	if !c.GenerateName {
 		metadata["name"] = c.Name
 	}
-	if len(c.Annotations) > 0 {
-		metadata["annotations"] = c.Annotations
+	if len(c.DesiredAnnotations) > 0 {
+		metadata["annotations"] = c.DesiredAnnotations
 	}
 	manifest, desired := &structpb.Struct{}, Object[Spec, Status]{}
 	text, err := json.Marshal(map[string]any{"apiVersion": c.gvk.GroupVersion().String(), "kind": c.gvk.Kind, "metadata": metadata, "spec": spec})
 	if err = cmp.Or(err, manifest.UnmarshalJSON(text), json.Unmarshal(text, &desired)); err != nil {
 		c.builder.Fail(fmt.Errorf("cannot render %s: %w", c, err))
 	}
-	observed := c.Spec
-	if c.Owned != nil {
-		observed, desired.Spec = c.Owned(observed, desired.Spec), c.Owned(desired.Spec, desired.Spec)
+	have, want := c.Spec, desired.Spec
+	if c.Normalize != nil {
+		have = c.Normalize(c.Spec, desired.Spec)
+		want = c.Normalize(desired.Spec, desired.Spec)
 	}
-	c.UpToDate = c.Exists && c.Metadata.DeletionTimestamp == "" && equality.Semantic.DeepEqual(desired.Spec, observed)
+	c.UpToDate = c.Exists && c.Metadata.DeletionTimestamp == "" && equality.Semantic.DeepEqual(want, have)
 	c.builder.Resources[c.resource] = Resource{Manifest: manifest, Ready: c.Current().AreTrue(xpv2.TypeReady, xpv2.TypeSynced)}
 }
 
@@ -118,7 +120,12 @@ func (c *Composed[Spec, Status]) SetReady(ready bool) {
 }
 
 // Current returns the conditions if the resource is up to date, and none otherwise.
-func (c *Composed[Spec, Status]) Current() Conditions { return c.Conditions.If(c.UpToDate) }
+func (c *Composed[Spec, Status]) Current() Conditions {
+	if !c.UpToDate {
+		return Conditions{} // They describe the previous spec.
+	}
+	return c.Conditions
+}
 
 // Condition returns the first of the current conditions that is not True, as a condition of the
 // composite resource.

@@ -299,7 +299,7 @@ func TestPausedClaim(t *testing.T) {
 		c := &composite.Composition{
 			Conditions: []composite.Condition{{Type: "DatabaseReady", Status: "True", Reason: "Available"}}, Status: map[string]any{"phase": "Ready"},
 		}
-		if c.WriteConditionsFirst(xr, s); (c.Status["phase"] == "Ready") != want {
+		if c.KeepStatusWhileConditionsChange(xr, s); (c.Status["phase"] == "Ready") != want {
 			t.Errorf("paused %s: got status %v, want the new one: %t", paused, c.Status, want)
 		}
 	}

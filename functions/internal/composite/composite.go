@@ -44,7 +44,7 @@ type Composition struct {
 
 	// creating is true after ReportCreation.
 	creating bool
-	// statusPostponed is true if WriteConditionsFirst has kept the previous status.
+	// statusPostponed is true if KeepStatusWhileConditionsChange has kept the previous status.
 	statusPostponed bool
 }
 
@@ -106,7 +106,6 @@ func (c *Composition) SetConditions(rsp *fnv1.RunFunctionResponse) {
 			set = response.ConditionTrue
 		case corev1.ConditionFalse:
 			set = response.ConditionFalse
-		case corev1.ConditionUnknown: // The default above.
 		}
 		o := set(rsp, cond.Type, cond.Reason).TargetCompositeAndClaim()
 		if cond.Message != "" {

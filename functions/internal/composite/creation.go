@@ -18,7 +18,8 @@ import (
 // with each new composed resource. So Crossplane would write them again in each step. But it does
 // not rewrite a condition that is correct and has no generation. A function uses that in two steps:
 //
-//  1. While IsCreating is true, ReportCreation sets these conditions without a generation.
+//  1. While IsCreating is true, ReportCreation sets these conditions without a generation. Ready=False
+//     without a generation is also the marker by which the next call knows that it is in this step.
 //  2. In all later calls, EndCreation adds the generation if it is missing.
 
 const (
@@ -43,15 +44,17 @@ func (c *Composition) IsCreating(in Input) bool {
 // ReportCreation replaces all conditions with some that do not change during the creation.
 func (c *Composition) ReportCreation(xr *structpb.Struct) {
 	c.creating = true
-	c.Conditions = []Condition{Waiting(v1alpha1.TypeAvailable, messageCreating)}
-	// Crossplane sends an event in each reconcile for each composed resource that is not ready. The
-	// composite resource stays not ready, because c.Ready is false.
+	c.Conditions = []Condition{Waiting(v1alpha1.TypeAvailable, messageCreating)} // Crossplane copies these to a claim.
+	// Mark all composed resources ready, to suppress the event that Crossplane sends in each reconcile
+	// for each one that is not. The composite resource stays not ready, because c.Ready is false.
 	for name, r := range c.Resources {
 		c.Resources[name] = Resource{Manifest: r.Manifest, Ready: true}
 	}
 	if hasCreationConditions(xr) {
 		return // Crossplane keeps existing conditions.
 	}
+	// c.Conditions cannot set Crossplane's own conditions, so they go directly into the status. The
+	// list repeats Available, so that Crossplane has nothing to add in a second write.
 	created := createdAt(xr).Format(time.RFC3339)
 	c.Status["conditions"] = []any{
 		map[string]any{"lastTransitionTime": created, "type": typeResponsive, "status": "True", "reason": "WatchCircuitClosed"},

@@ -87,8 +87,9 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 	if rsp.Desired, err = c.AddTo(req.GetDesired()); err != nil {
 		return err
 	}
-	// During the creation, Ready cannot go back. And each new composed resource changes the resource
-	// version before the status is written, so the write would fail.
+	// Make the status write fail if the observed composite resource is stale, so that old conditions
+	// do not revert Ready to False. Skip this during the creation: Ready is False anyway, and each
+	// new composed resource changes the resource version, so the write would fail in every step.
 	if !c.creating {
 		requireResourceVersion(in.Composite, rsp.GetDesired().GetComposite().GetResource())
 	}
@@ -101,11 +102,8 @@ func (f *Function) compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRe
 		response.Warning(rsp, errors.New(w.Message)).WithReason(w.Reason).TargetCompositeAndClaim()
 	}
 	rsp.Meta.Ttl = durationpb.New(c.ttl(in, f.Now()))
-	m, err := metadataOf(in.Composite)
-	if err != nil {
-		return err
-	}
-	f.Log.Debug("Composed resources", "kind", in.Composite.GetFields()["kind"].GetStringValue(), "namespace", m.Namespace, "name", m.Name, "resources",
-		len(c.Resources), "ready", c.Ready)
+	text := func(path ...string) string { return field(in.Composite, path...).GetStringValue() }
+	f.Log.Debug("Composed resources", "kind", text("kind"), "namespace", text("metadata", "namespace"), "name", text("metadata", "name"),
+		"resources", len(c.Resources), "ready", c.Ready)
 	return nil
 }

@@ -54,7 +54,9 @@ type Conditions struct {
 func (a Conditions) Get(t xpv2.ConditionType) (xpv2.Condition, bool) {
 	for _, c := range a.Status.Conditions {
 		if c.Type == t {
-			return c, a.current(c)
+			// The default for the observedGeneration of a condition is the one of the status.
+			generation := cmp.Or(c.ObservedGeneration, a.Status.ObservedGeneration)
+			return c, generation > 0 && generation == a.Generation
 		}
 	}
 	return xpv2.Condition{}, false
@@ -62,22 +64,6 @@ func (a Conditions) Get(t xpv2.ConditionType) (xpv2.Condition, bool) {
 
 // None reports whether the provider has not set any condition yet.
 func (a Conditions) None() bool { return len(a.Status.Conditions) == 0 }
-
-// If ignores the conditions of an object that does not have the desired spec yet, because they
-// describe its previous spec.
-func (a Conditions) If(hasSpec bool) Conditions {
-	if hasSpec {
-		return a
-	}
-	return Conditions{}
-}
-
-// current reports whether a condition is about the current generation. The default for its
-// observedGeneration is the one of the status.
-func (a Conditions) current(c xpv2.Condition) bool {
-	g := cmp.Or(c.ObservedGeneration, a.Status.ObservedGeneration)
-	return g > 0 && g == a.Generation
-}
 
 // AreTrue reports whether all conditions are True and current.
 func (a Conditions) AreTrue(types ...xpv2.ConditionType) bool {

@@ -11,9 +11,9 @@ import (
 // conditions. It copies both to a claim in the same order. This file makes sure that no client reads a
 // new status together with old conditions, such as a new observedGeneration with an old Ready.
 
-// WriteConditionsFirst keeps the previous status until the composite resource and its claim have the
-// new conditions. Their write causes another call of the function, which then returns the new status.
-func (c *Composition) WriteConditionsFirst(xr *structpb.Struct, subject Subject) {
+// KeepStatusWhileConditionsChange keeps the previous status until the composite resource and its claim
+// have the new conditions. Their write causes another call, which then returns the new status.
+func (c *Composition) KeepStatusWhileConditionsChange(xr *structpb.Struct, subject Subject) {
 	current := statusOf(xr).ConditionedStatus
 	for _, desired := range c.Conditions {
 		// Crossplane does not copy conditions to a paused claim.
@@ -39,25 +39,27 @@ func PreviousStatus(xr *structpb.Struct, subject Subject) map[string]any {
 	for _, name := range []string{"conditions", "crossplane", "claimConditionTypes", "connectionDetails"} {
 		delete(out, name)
 	}
+	// Drop a generation that would wrongly say that the latest spec of the claim was processed.
 	if g, ok := out["observedGeneration"].(float64); ok && subject.ReportableGeneration(int64(g)) == 0 {
 		delete(out, "observedGeneration")
 	}
 	return out
 }
 
-// ObservedGeneration returns the value for status.observedGeneration. The argument says whether the
-// current spec is ready. If it is not, the previous generation stays until the condition Ready is False.
+// ObservedGeneration returns status.observedGeneration: the generation of the subject, which is the claim
+// or else the composite resource. The previous value stays while Crossplane has not copied the claim's
+// latest spec, and while the current spec is not ready but the condition Ready is still True.
 func ObservedGeneration(xr *structpb.Struct, subject Subject, ready bool) int64 {
 	s := statusOf(xr)
 	if subject.ClaimDiffers {
-		return subject.ReportableGeneration(s.ObservedGeneration)
+		return subject.ReportableGeneration(s.ObservedGeneration) // 0 if the value would cover that latest spec.
 	}
 	saysReady := func(s xpv2.ConditionedStatus) bool {
 		return s.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 	}
 	readyIsOutdated := !ready && (saysReady(s.ConditionedStatus) || saysReady(subject.claimStatus))
 	if readyIsOutdated && s.ObservedGeneration > 0 {
-		return min(s.ObservedGeneration, subject.Generation)
+		return min(s.ObservedGeneration, subject.Generation) // Generations restart at 1 after a restore.
 	}
 	return subject.Generation
 }

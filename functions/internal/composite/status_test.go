@@ -10,7 +10,7 @@ import (
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
 
-func TestWriteConditionsFirst(t *testing.T) {
+func TestKeepStatusWhileConditionsChange(t *testing.T) {
 	said := func(conditionType, status, reason, message string) any {
 		return map[string]any{"type": conditionType, "status": status, "reason": reason, "message": message, "lastTransitionTime": "2026-01-02T03:04:05Z"}
 	}
@@ -51,7 +51,7 @@ func TestWriteConditionsFirst(t *testing.T) {
 			t.Fatal(err)
 		}
 		c := &Composition{Conditions: desired, Status: map[string]any{"observedGeneration": 2.0}}
-		if c.WriteConditionsFirst(xr, subject.Subject); !c.statusPostponed || c.Status["observedGeneration"] != subject.want {
+		if c.KeepStatusWhileConditionsChange(xr, subject.Subject); !c.statusPostponed || c.Status["observedGeneration"] != subject.want {
 			t.Errorf("\n%s\nwith a claim: want generation %v and postponed, got %v, postponed: %t", subject.reason, subject.want, c.Status["observedGeneration"],
 				c.statusPostponed)
 		}
@@ -65,7 +65,7 @@ func TestWriteConditionsFirst(t *testing.T) {
 				t.Fatal(err)
 			}
 			c := &Composition{Conditions: desired, Status: map[string]any{"phase": "Ready", "observedGeneration": 2.0}}
-			c.WriteConditionsFirst(xr, Subject{claimStatus: xpv2.ConditionedStatus{Conditions: tc.claim}})
+			c.KeepStatusWhileConditionsChange(xr, Subject{claimStatus: xpv2.ConditionedStatus{Conditions: tc.claim}})
 			if diff := cmp.Diff(tc.want, c.Status); diff != "" {
 				t.Errorf("\n%s\nstatus: -want, +got:\n%s", tc.reason, diff)
 			}

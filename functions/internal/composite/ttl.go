@@ -12,16 +12,14 @@ import (
 // Crossplane calls a function again when the TTL of its response ends. It also calls the function
 // when it receives an event of the composite resource or of a composed resource.
 const (
-	// MinTTL is for composite resources that are changing. Events are faster, but Crossplane drops
-	// them while there are too many.
+	// MinTTL is the shortest TTL. It is for calls that must follow soon, even without an event.
 	MinTTL = 5 * time.Second
-	// WaitingTTL is the maximum for composite resources that are not ready. It is needed if an
-	// event was lost, or if the API server has rejected a composed resource.
-	WaitingTTL = time.Minute
-	// ProgressTTL is for composite resources that wait for events. It is long, because calls for many
-	// new composite resources would slow down the controllers that they wait for. A creation is
-	// delayed by this time if Crossplane loses an event.
+	// ProgressTTL is for a creation in which nothing has failed (InProgress). Events drive its steps,
+	// so the TTL only matters if one is lost. It is long, because calls for many new composite
+	// resources would slow down the controllers that they wait for.
 	ProgressTTL = 3 * time.Minute
+	// WaitingTTL is the maximum for all other composite resources that are not ready. It is needed
+	// if an event was lost, or if the API server has rejected a composed resource.
 	// ReadyTTL is for composite resources that are ready.
 	ReadyTTL = 15 * time.Minute
 
@@ -40,7 +38,7 @@ func (c *Composition) ttl(in Input, now time.Time) time.Duration {
 	case c.InProgress && !throttled && synced:
 		return ProgressTTL
 	case throttled || c.statusPostponed:
-		return MinTTL
+		return MinTTL // statusPostponed: this call writes only the conditions, and the next one the status.
 	case c.Ready:
 		return ReadyTTL
 	case changed.IsZero():

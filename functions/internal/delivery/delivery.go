@@ -56,10 +56,12 @@ func (d *Delivery) KV() openbaov1alpha1.BaoSecretObservation { return d.BaoSecre
 
 // ComposeBaoSecret composes the BaoSecret. Users can add other keys than the owned ones.
 func (d *Delivery) ComposeBaoSecret(p openbaov1alpha1.BaoSecretParameters, ownedKeys []string) {
-	d.BaoSecret.Owned = func(s, _ baoSecretSpec) baoSecretSpec {
-		s.ForProvider.Mount, s.ForProvider.MaxVersions = nil, nil
-		s.ForProvider.Data = SelectKeys(s.ForProvider.Data, ownedKeys...)
-		return s
+	// The check whether the BaoSecret is up to date ignores what the function does not set: the mount,
+	// the number of versions, and the keys of users.
+	d.BaoSecret.Normalize = func(spec, _ baoSecretSpec) baoSecretSpec {
+		spec.ForProvider.Mount, spec.ForProvider.MaxVersions = nil, nil
+		spec.ForProvider.Data = SelectKeys(spec.ForProvider.Data, ownedKeys...)
+		return spec
 	}
 	p.Path = d.Path
 	d.BaoSecret.Compose(baoSecretSpec{ProviderConfigRef: composite.ConfigRef(d.Config), ForProvider: p})

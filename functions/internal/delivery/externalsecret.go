@@ -78,8 +78,8 @@ type TemplateMetadata struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// ownedFields removes what users have added to the template of an ExternalSecret.
-func ownedFields(observed, desired Spec) Spec {
+// withoutAdditions removes what users have added to the template, so that it does not count as drift.
+func withoutAdditions(observed, desired Spec) Spec {
 	have, want := observed.Target.Template, desired.Target.Template
 	observed.Target.Template = nil
 	if have == nil || want == nil {
@@ -125,13 +125,14 @@ func (d *Delivery) ComposeExternalSecret(store v1alpha1.SecretStoreReference, ve
 	if version.Version > 0 {
 		extract.Version = strconv.FormatInt(version.Version, 10)
 	}
-	if created := es.Metadata.Annotations[annotationCreated]; created != "" {
-		es.Annotations[annotationCreated] = created
+	if observed := es.Metadata.Annotations[annotationCreated]; observed != "" {
+		es.DesiredAnnotations[annotationCreated] = observed
 	}
 	if !version.CreatedTime.IsZero() {
-		es.Annotations[annotationCreated] = version.CreatedTime.UTC().Format(time.RFC3339)
+		es.DesiredAnnotations[annotationCreated] = version.CreatedTime.UTC().Format(time.RFC3339)
 	}
-	d.store, es.Owned = store, ownedFields
+	d.store = store // For the messages of DeliveredCondition.
+	es.Normalize = withoutAdditions
 	es.Compose(spec)
 	es.SetReady(d.Synced())
 }
@@ -145,9 +146,10 @@ func (d *Delivery) Written() bool {
 	return es.Status.RefreshTime != "" && es.Status.Binding.Name == es.Spec.Target.Name
 }
 
-// Synced reports whether External Secrets has written the Secret for the observed spec.
+// Synced reports whether External Secrets has written the Secret for the observed spec. Its condition
+// Ready has no generation, so WasTrue reads only the status, and processed checks the generation.
 func (d *Delivery) Synced() bool {
-	return d.ExternalSecret.Conditions.WasTrue(xpv2.TypeReady) && d.processed() && !d.empty()
+	return d.ExternalSecret.Conditions.WasTrue(xpv2.TypeReady) && d.processed() && !d.foundNoData()
 }
 
 // processed reports whether the last synchronisation was for the current generation.
@@ -156,10 +158,12 @@ func (d *Delivery) processed() bool {
 	return generation > 0 && strings.HasPrefix(d.ExternalSecret.Status.SyncedResourceVersion, strconv.FormatInt(generation, 10)+"-")
 }
 
-// empty reports whether External Secrets found no data, which it reports as a success.
-func (d *Delivery) empty() bool {
+// foundNoData reports whether the KV secret was empty, which External Secrets reports as a success.
+func (d *Delivery) foundNoData() bool {
 	ready, _ := d.ExternalSecret.Conditions.Get(xpv2.TypeReady)
-	return ready.Status == corev1.ConditionTrue && (ready.Message == messageRetained || d.processed() && !d.Written())
+	keptOldSecret := ready.Message == messageRetained
+	wroteNoSecret := d.processed() && !d.Written()
+	return ready.Status == corev1.ConditionTrue && (keptOldSecret || wroteNoSecret)
 }
 
 // DeliveredCondition is True when the Secret has the desired version of the KV secret. It has the
@@ -170,11 +174,11 @@ func (d *Delivery) DeliveredCondition(ct, waitingMessage string) composite.Condi
 	advice := fmt.Sprintf("External Secrets retries. The cause is in the events of %s. The store must be Ready, have the server, namespace and "+
 		"mount of %s %q, and a role that can read this path.", es, composite.ClusterProviderConfig, d.Config)
 	switch ready, _ := es.Conditions.Get(xpv2.TypeReady); {
-	case es.Ready():
+	case es.Ready(): // Up to date and Synced.
 		return composite.Available(ct)
 	case ready.Status == "":
 		return composite.Waiting(ct, "%s", waitingMessage)
-	case d.empty():
+	case d.foundNoData():
 		return composite.False(ct, v1alpha1.ReasonSyncFailed, "%s: the KV secret %q is empty. %s", store, d.Path, advice)
 	case ready.Status != corev1.ConditionFalse:
 		return composite.Waiting(ct, "External Secrets has not processed the current spec of %s yet.", es)

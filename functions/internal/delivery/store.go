@@ -5,25 +5,29 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 )
 
-// The access method decides through which store External Secrets reads OpenBao. Namespace uses a
-// ClusterSecretStore that logs in from the namespace of each ExternalSecret. Shared uses a store
-// with one login. Only Kubernetes composes a store, which can read the KV secrets of one Tenant.
+// The access method decides through which store External Secrets reads OpenBao:
+//
+//   - AccessNamespace: a ClusterSecretStore that logs in from the namespace of each ExternalSecret.
+//   - AccessShared: an existing store with one login for all its users.
+//   - AccessKubernetes: a SecretStore for one Tenant. The Tenant function composes it.
 
-// StoreKind is the kind of a store of one namespace.
-const StoreKind = "SecretStore"
+// The kinds of stores: namespaced and cluster-scoped.
+const (
+	StoreKind        = "SecretStore"
+	ClusterStoreKind = "ClusterSecretStore"
+)
 
-// SharedStore is the default of secretStoreRef. An administrator creates it for the access method
-// Shared.
-var SharedStore = v1alpha1.SecretStoreReference{Kind: "ClusterSecretStore", Name: "openbao"}
+// SharedStore is the default of secretStoreRef. An administrator creates it for AccessShared.
+var SharedStore = v1alpha1.SecretStoreReference{Kind: ClusterStoreKind, Name: "openbao"}
 
-// NamespaceStore returns the store for the access method Namespace. The BaoSecret must have reported
+// NamespaceStore returns the store for AccessNamespace. The BaoSecret must have reported
 // its access settings.
 func (d *Delivery) NamespaceStore() v1alpha1.SecretStoreReference {
-	return v1alpha1.SecretStoreReference{Kind: SharedStore.Kind, Name: d.KV().Access.NamespaceStore}
+	return v1alpha1.SecretStoreReference{Kind: ClusterStoreKind, Name: d.KV().Access.NamespaceStore}
 }
 
 // Method returns the access method for a spec that sets none. If the user has changed
-// secretStoreRef from its default, the method is Shared. Otherwise it is the default method of the
+// secretStoreRef from its default, the method is AccessShared. Otherwise it is the default method of the
 // provider config, or empty until the BaoSecret reports that.
 func (d *Delivery) Method(named v1alpha1.SecretStoreReference) openbaov1alpha1.AccessMethod {
 	switch {

@@ -67,15 +67,14 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	c := composeCheck(b, rawSpec, p)
 	provisioned := composite.Condition{Type: v1alpha1.TypeProvisioned, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNotConfigured}
 	if p != nil {
-		checkResult := c.Conditions.If(c.Ready()).Status.ConditionedStatus
-		provisioned = p.compose(checkResult)
+		provisioned = p.compose(c)
 	}
 	if b.Err != nil {
 		return nil, b.Err
 	}
 
 	out := &composite.Composition{Resources: b.Resources}
-	if c.Ready() {
+	if c.Ready() { // The check has a current result.
 		out.Ready = c.Conditions.AreTrue(secretsv1alpha1.TypeSatisfied) && provisioned.Status == corev1.ConditionTrue
 		out.Conditions, out.Status = resultConditions(c, provisioned), resultStatus(b, p)
 		out.MaxTTL = composite.ReadyTTL // A contract can be unsatisfied for days.
@@ -84,21 +83,22 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	}
 	out.Conditions = append(out.Conditions, provisioned)
 	out.InProgress = c.Conditions.None() || provisioned.Reason == v1alpha1.ReasonWaiting
-	out.WriteConditionsFirst(in.Composite, b.Subject)
+	out.KeepStatusWhileConditionsChange(in.Composite, b.Subject)
 	return out, nil
 }
 
 // composeCheck composes the SecretCheck. It counts as ready when it has a current result, even a
 // failed one: Crossplane sends an event in each reconcile while a composed resource is not ready.
 //
-// The check copies contractGeneration to its status, which shows whether its result is current. While
-// a claim differs from its composite resource, the spec has no known generation and no result counts.
+// The check copies contractGeneration to its status, which shows whether its result is current.
 func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *check {
 	c := composite.Get[checkSpec, secretsv1alpha1.SecretCheckStatus](b, ResourceCheck, secretsv1alpha1.SecretCheckGroupVersionKind)
 	c.GenerateName = true
 	forProvider := composite.Pick(spec, copiedFields...).AsMap()
 	forProvider["contractGeneration"] = b.Subject.Generation
 	if b.Subject.ClaimDiffers {
+		// Crossplane has not copied the claim's latest spec to the composite resource yet. Until then,
+		// the check keeps its previous contractGeneration, and its result does not count.
 		forProvider["contractGeneration"] = b.Subject.ReportableGeneration(c.Spec.ForProvider.ContractGeneration)
 	}
 	if p != nil {
@@ -108,7 +108,7 @@ func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *ch
 		forProvider["policy"] = policy
 		forProvider["externalSecretRef"] = map[string]any{"apiVersion": delivery.APIVersion, "name": p.ExternalSecret.Name}
 	}
-	c.Owned = func(s, _ checkSpec) checkSpec {
+	c.Normalize = func(s, _ checkSpec) checkSpec { // Another order of the rules is not drift.
 		s.ForProvider.ContractParameters = contract.Sorted(s.ForProvider.ContractParameters)
 		return s
 	}

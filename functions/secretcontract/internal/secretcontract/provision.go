@@ -9,8 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
@@ -76,7 +74,7 @@ func (p *provision) validate(in v1alpha1.SecretContractSpec) error {
 	if in.ExternalSecretRef != nil {
 		return errors.New("spec.externalSecretRef: must not be set with provision, which creates its own ExternalSecret")
 	}
-	if k := p.spec.SecretStoreRef.Kind; k != delivery.SharedStore.Kind && k != delivery.StoreKind {
+	if k := p.spec.SecretStoreRef.Kind; k != delivery.ClusterStoreKind && k != delivery.StoreKind {
 		return errors.New("spec.provision.secretStoreRef.kind: must be ClusterSecretStore or SecretStore")
 	}
 	if len(p.spec.Keys) == 0 {
@@ -94,12 +92,16 @@ func (p *provision) validate(in v1alpha1.SecretContractSpec) error {
 }
 
 // compose composes the BaoSecret once the name of the Secret is free, and then the ExternalSecret.
-// Resources that exist stay composed. It returns the condition Provisioned. The argument has the
-// conditions of the SecretCheck, or none if it has no current result.
-func (p *provision) compose(result xpv2.ConditionedStatus) composite.Condition {
-	const ct, waiting = v1alpha1.TypeProvisioned, "The Secret is delivered after its data is stored in OpenBao."
-	available, taken := secretAvailability(result)
-	started := available || p.BaoSecret.Exists || p.ExternalSecret.Exists
+// Resources that exist stay composed. It returns the condition Provisioned.
+func (p *provision) compose(c *check) composite.Condition {
+	// What the check has found under the name of the Secret. All three are false while that is unknown.
+	exists, delivered := c.Status.GetCondition(secretsv1alpha1.TypeSecretExists), c.Status.GetCondition(secretsv1alpha1.TypeExternalSecretReady)
+	hasResult, found := c.Ready(), exists.Status == corev1.ConditionTrue
+	secretMissing := hasResult && exists.Status == corev1.ConditionFalse && exists.Reason == contract.ReasonSecretNotFound
+	secretOurs := hasResult && found && delivered.Status == corev1.ConditionTrue
+	secretTaken := hasResult && found && delivered.Status == corev1.ConditionFalse && delivered.Reason == contract.ReasonExternalSecretNotFound
+
+	started := secretMissing || secretOurs || p.BaoSecret.Exists || p.ExternalSecret.Exists
 	if started {
 		parameters := openbaov1alpha1.BaoSecretParameters{DeletionPolicy: commonv1alpha1.DeletionRetain}
 		if r := p.spec.Rotation; r != nil {
@@ -113,34 +115,24 @@ func (p *provision) compose(result xpv2.ConditionedStatus) composite.Condition {
 	store, storeKnown := p.store()
 	// Wait until this contract owns the KV secret. Otherwise, a shared store could deliver that of
 	// another owner.
-	deliverable := p.BaoSecret.Ready() && storeKnown && available
+	deliverable := p.BaoSecret.Ready() && storeKnown && (secretMissing || secretOurs)
 	if p.ExternalSecret.Exists || deliverable {
 		p.ComposeExternalSecret(p.SelectStore(store, storeKnown), p.KV().KVVersion, nil)
 	}
 
-	stored, delivered := p.StoredCondition(ct, waiting), p.DeliveredCondition(ct, waiting)
+	const ct, waiting = v1alpha1.TypeProvisioned, "The Secret is delivered after its data is stored in OpenBao."
+	stored := p.StoredCondition(ct, waiting)
 	switch {
-	case taken && !p.ExternalSecret.Exists:
+	case secretTaken && !p.ExternalSecret.Exists:
 		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q exists and does not belong to this contract: %s", p.Secret, p.ConflictAdvice)
 	case !started:
 		return composite.Waiting(ct, "The Secret is created after the SecretCheck has verified that no Secret has this name.")
 	case stored.Status != corev1.ConditionTrue:
 		return stored
 	case p.ExternalSecret.Exists && p.ExternalSecret.Conditions.None():
-		delivered.Message = fmt.Sprintf("External Secrets has not processed the current spec of %s yet.", p.ExternalSecret)
+		return composite.Waiting(ct, "External Secrets has not processed the current spec of %s yet.", p.ExternalSecret)
 	}
-	return delivered
-}
-
-// secretAvailability interprets the result of the SecretCheck. The Secret is available if it does not
-// exist or this contract delivers it. It is taken if it exists without this contract's ExternalSecret.
-func secretAvailability(result xpv2.ConditionedStatus) (available, taken bool) {
-	exists, delivered := result.GetCondition(secretsv1alpha1.TypeSecretExists), result.GetCondition(secretsv1alpha1.TypeExternalSecretReady)
-	if exists.Status != corev1.ConditionTrue {
-		return exists.Status == corev1.ConditionFalse && exists.Reason == contract.ReasonSecretNotFound, false
-	}
-	taken = delivered.Status == corev1.ConditionFalse && delivered.Reason == contract.ReasonExternalSecretNotFound
-	return delivered.Status == corev1.ConditionTrue, taken
+	return p.DeliveredCondition(ct, waiting)
 }
 
 // store returns the secret store for the ExternalSecret, and reports whether it is known yet. It

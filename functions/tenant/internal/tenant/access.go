@@ -1,7 +1,6 @@
 package tenant
 
 import (
-	"cmp"
 	"encoding/base64"
 	"fmt"
 	"regexp"
@@ -11,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -128,56 +128,63 @@ func (t *tenant) composeAccess() {
 	case openbaov1alpha1.AccessNamespace:
 		wanted, a.ready = t.credential.NamespaceStore(), true
 	case openbaov1alpha1.AccessKubernetes:
-		t.composeKubernetesAccess()
-		wanted, a.ready = v1alpha1.SecretStoreReference{Kind: delivery.StoreKind, Name: a.store.Name}, a.store.Ready()
+		wanted = v1alpha1.SecretStoreReference{Kind: delivery.StoreKind, Name: a.store.Name}
 	case openbaov1alpha1.AccessShared:
 		wanted, a.ready = t.spec.SecretStoreRef, true
 	}
-	a.storeRef = t.credential.SelectStore(wanted, a.ready)
-	switching := func(l *additionalLogin) bool { return l.SwitchingTo(wanted) }
-	if method == "" || t.credential.SwitchingTo(wanted) || slices.ContainsFunc(t.logins, switching) {
-		t.composeKubernetesAccess() // This keeps the existing resources.
+	loginIsSwitching := func(l *additionalLogin) bool { return l.SwitchingTo(wanted) }
+	if method == openbaov1alpha1.AccessKubernetes {
+		t.composeKubernetesAccess(updateResources)
+		a.ready = a.store.Ready()
+	} else if method == "" || t.credential.SwitchingTo(wanted) || slices.ContainsFunc(t.logins, loginIsSwitching) {
+		t.composeKubernetesAccess(keepResources) // An ExternalSecret may still read through them.
 	}
+	a.storeRef = t.credential.SelectStore(wanted, a.ready)
 }
 
+const updateResources, keepResources = true, false
+
 // composeKubernetesAccess composes Policy, KubernetesAuthRole, ServiceAccount and SecretStore. With
-// the method Kubernetes, each is created or changed when the previous one is ready. Otherwise those
-// that exist stay as they are, because the ExternalSecret may read through them.
-func (t *tenant) composeKubernetesAccess() {
+// update, each is created or changed when the previous one is ready. Otherwise its desired spec is
+// nil, and ComposeOrKeep keeps the observed one, which is in the field Spec.
+func (t *tenant) composeKubernetesAccess(update bool) {
 	a, kv, name := &t.access, t.credential.KV(), names.Access(t.Subject.Namespace, t.Subject.Name)
-	wanted := t.accessMethod() == openbaov1alpha1.AccessKubernetes && kv.Access != nil && t.policyPaths() != nil
-	a.policy.Annotations[composite.AnnotationExternalName] = name
-	a.role.Annotations[composite.AnnotationExternalName] = name
+	canUpdate := update && kv.Access != nil && t.policyPaths() != nil
+	a.policy.DesiredAnnotations[composite.AnnotationExternalName] = name
+	a.role.DesiredAnnotations[composite.AnnotationExternalName] = name
 
 	var policy *policySpec
-	if wanted && t.credential.BaoSecret.Ready() {
+	if canUpdate && t.credential.BaoSecret.Ready() {
 		policy = t.wantedPolicy()
 	}
 	a.policy.ComposeOrKeep(policy)
 
 	var role *roleSpec
-	if wanted && a.policy.Ready() {
+	if canUpdate && a.policy.Ready() {
 		role = t.wantedRole(kv.Access.Kubernetes, name)
 	}
 	// A role cannot move to another auth method. It is left out then, so that Crossplane deletes it
 	// and the next call creates it again.
-	if role == nil || !a.role.Exists || a.role.Spec.ForProvider.Backend == role.ForProvider.Backend {
+	backendChanged := role != nil && a.role.Exists && a.role.Spec.ForProvider.Backend != role.ForProvider.Backend
+	if !backendChanged {
 		a.role.ComposeOrKeep(role)
 	}
-	t.composeAccount(cmp.Or(role, &a.role.Spec))
+	t.composeAccount(ptr.Deref(role, a.role.Spec)) // The desired role, or else the observed one.
 
 	var store *storeSpec
-	if wanted && a.role.Ready() {
+	if canUpdate && a.role.Ready() {
 		store = newStoreSpec(kv, name, t.accountName())
 	}
 	a.store.ComposeOrKeep(store)
-	a.store.SetReady(a.store.Conditions.WasTrue(xpv2.TypeReady) && a.role.Ready())
+	a.store.SetReady(a.store.Conditions.WasTrue(xpv2.TypeReady) && a.role.Ready()) // WasTrue, because its conditions have no generation.
 }
 
 // composeAccount composes the ServiceAccount while the role or the store refers to it.
-func (t *tenant) composeAccount(role *roleSpec) {
+func (t *tenant) composeAccount(role roleSpec) {
 	name := t.access.account.Name
-	if !slices.Contains(role.ForProvider.ServiceAccountNames, name) && t.access.store.Spec.Provider.Vault.Auth.Kubernetes.ServiceAccountRef.Name != name {
+	usedByRole := slices.Contains(role.ForProvider.ServiceAccountNames, name)
+	usedByStore := t.access.store.Spec.Provider.Vault.Auth.Kubernetes.ServiceAccountRef.Name == name
+	if !usedByRole && !usedByStore {
 		return
 	}
 	manifest, err := structpb.NewStruct(map[string]any{

@@ -45,13 +45,13 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
 	// changes nothing on the server until then.
 	t.composeDatabase()
-	t.credential.planRotation(t.database.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified), t.database.Ready())
+	t.credential.planRotation(roleState{loginVerified: t.database.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified), ready: t.database.Ready()})
 	if t.credential.BaoSecret.Exists || t.preflightPassed() {
 		t.credential.store()
 	}
 	t.composeAccess()
 	// The first delivery waits for the wanted store. An existing ExternalSecret is kept.
-	if t.credential.ExternalSecret.Exists || t.databaseProvisioned() && t.access.ready {
+	if t.credential.ExternalSecret.Exists || (t.databaseProvisioned() && t.access.ready) {
 		t.credential.deliver()
 	}
 	logins := t.composeLogins()
@@ -70,15 +70,19 @@ func newTenant(in composite.Input) (*tenant, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &tenant{Builder: b, in: in, database: getDatabase(b), access: getAccess(b)}
+	t := &tenant{Builder: b, in: in, access: getAccess(b)}
+	t.database = composite.Get[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus](b, "database", postgresqlv1alpha1.PGDatabaseGroupVersionKind)
 	if t.spec, err = specOf(in.Composite, b.Subject); err != nil {
 		return nil, err
 	}
 	t.credential = t.newCredential("", names.Path(b.Subject.Namespace, b.Subject.Name), *t.spec.SecretName)
-	t.credential.verified = t.database.Status.AtProvider.CredentialVersion.KV
+	t.credential.verifiedVersion = t.database.Status.AtProvider.CredentialVersion.KV
 	t.credential.setRole(*t.spec.Owner, t.spec.Rotation, t.database.Status.AtProvider.CredentialObservation)
-	// A leak ends an import at once. The status can still ask for the leaked user name or password.
-	if leaked := t.credential.leakedAt() != nil && t.credential.KV().Version > 0; !leaked {
+	// While the Tenant imports an existing database, the credential keeps its user name and password.
+	// If the user reports them as leaked (rotation.leakedAt), a rotation must replace them at once. A
+	// rotation needs a first version of the KV secret, so the import continues until that exists.
+	mustReplaceImported := t.credential.leakedAt() != nil && t.credential.KV().Version > 0
+	if !mustReplaceImported {
 		t.credential.imported = ptr.Deref(t.database.Status.AtProvider.Import, postgresqlv1alpha1.ImportObservation{})
 	}
 	t.credential.ConflictAdvice = "create the Tenant again with another secretName."

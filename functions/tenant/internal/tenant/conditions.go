@@ -27,14 +27,15 @@ const (
 	messageNoLogin      = "The login is verified after the database is ready and the Secret is delivered."
 )
 
-// credentialCondition is True when the credential is stored in OpenBao. Its message says why a
-// requested rotation waits. The Tenant stays Ready then, because the current credential works.
+// credentialCondition is True when the credential is stored in OpenBao. The exception is a password
+// that the user has reported as leaked (rotation.leakedAt): it is False until that is revoked.
 func (t *tenant) credentialCondition() composite.Condition {
 	if message := t.credential.leakMessage(); message != "" {
 		return composite.Waiting(v1alpha1.TypeCredentialReady, "%s", message)
 	}
 	c := t.credential.StoredCondition(v1alpha1.TypeCredentialReady, messageNoCredential)
 	if c.Status == corev1.ConditionTrue {
+		// A rotation that waits only adds a message, because the current credential works.
 		c.Message = t.credential.waitMessage
 	}
 	return c
@@ -58,7 +59,9 @@ func (t *tenant) databaseCondition() composite.Condition {
 		return composite.Waiting(ct, messageNoDatabase)
 	case postgresqlv1alpha1.ReasonConflict:
 		if t.database.Status.AtProvider.Registry.Retained {
-			// There is no BaoSecret yet that could report its own conflict.
+			// The database is retained from a deleted Tenant. The message asks for an entry in
+			// spec.adoptions of the PostgreSQL provider config. The retained password needs one in the
+			// OpenBao provider config, but no BaoSecret exists yet that could say so.
 			c.Message += ". The password of a deleted Tenant needs an entry for OpenBao, too: kubectl terdut adopt adds both"
 		}
 	}
@@ -73,7 +76,7 @@ func (t *tenant) loginVerified() composite.Condition {
 	}
 	c := t.database.Condition(ct, postgresqlv1alpha1.TypeLoginVerified)
 	r := xpv2.ConditionReason(c.Reason)
-	if r == postgresqlv1alpha1.ReasonPending || r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.ExternalSecret.Ready() {
+	if r == postgresqlv1alpha1.ReasonPending || (r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.ExternalSecret.Ready()) {
 		return composite.Waiting(ct, messageNoLogin)
 	}
 	if c.Status == corev1.ConditionTrue { // The message says what was not checked.

@@ -63,9 +63,8 @@ type credential struct {
 	// Desired user name and rotation.
 	username string
 	rotation openbaov1alpha1.Rotation
-	// verified is the version of the KV secret with which the provider last logged in to the
-	// database.
-	verified commonv1alpha1.KVVersion
+	// verifiedVersion is the version of the KV secret with which the provider last logged in.
+	verifiedVersion commonv1alpha1.KVVersion
 }
 
 func (t *tenant) newCredential(suffix, path, secret string) *credential {
@@ -134,7 +133,7 @@ func (c *credential) value(key string) string {
 // loginIsCurrent reports whether the last successful login was with the current password. The
 // conditions cannot tell, because a rotation does not change the generation of the PGDatabase.
 func (c *credential) loginIsCurrent() bool {
-	return !c.BaoSecret.Exists || c.verified.Version > 0 && c.verified.Equal(c.KV().KVVersion)
+	return !c.BaoSecret.Exists || c.verifiedVersion.Version > 0 && c.verifiedVersion.Equal(c.KV().KVVersion)
 }
 
 // deliver composes the ExternalSecret. A Secret gets a new password only after the provider has
@@ -149,8 +148,8 @@ func (c *credential) versionToDeliver() commonv1alpha1.KVVersion {
 		return c.KV().KVVersion
 	case c.PinnedVersion() != "":
 		return commonv1alpha1.KVVersion{} // The Secret keeps its version.
-	case c.verified.Version > 0:
-		return c.verified // The ExternalSecret was deleted during a rotation.
+	case c.verifiedVersion.Version > 0:
+		return c.verifiedVersion // The ExternalSecret was deleted during a rotation.
 	}
 	return c.KV().KVVersion // No version is verified yet.
 }

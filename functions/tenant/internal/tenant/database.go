@@ -32,17 +32,13 @@ type (
 	pgDatabase   = composite.Composed[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus]
 )
 
-func getDatabase(b *composite.Builder) *pgDatabase {
-	return composite.Get[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus](b, "database", postgresqlv1alpha1.PGDatabaseGroupVersionKind)
-}
-
 // composeDatabase composes the PGDatabase. It is ready after a login with the current password.
 func (t *tenant) composeDatabase() {
 	db := t.database
 	// Set the external name here to save an update by the provider. Crossplane throttles a Tenant
 	// whose composed resources change too often.
-	db.Annotations[composite.AnnotationExternalName] = *t.spec.Database
-	db.Owned = withoutAdditions
+	db.DesiredAnnotations[composite.AnnotationExternalName] = *t.spec.Database
+	db.Normalize = comparableDatabaseSpec
 	db.Compose(databaseSpec{ProviderConfigRef: composite.ConfigRef(t.spec.InstanceRef.Name), ForProvider: databaseParameters{
 		Database: *t.spec.Database,
 		Owner: postgresqlv1alpha1.Owner{
@@ -63,23 +59,25 @@ func (t *tenant) composeDatabase() {
 		TerminateConnections: true,
 		LoginCheck:           t.credential.loginCheck(),
 	}})
-	db.SetReady(db.Ready() && t.credential.loginIsCurrent() && t.credential.leakMessage() == "" && db.Conditions.AreTrue(postgresqlv1alpha1.TypeLoginVerified))
+	loginWorks := db.Conditions.AreTrue(postgresqlv1alpha1.TypeLoginVerified) && t.credential.loginIsCurrent()
+	leakedPasswordMayWork := t.credential.leakMessage() != ""
+	db.SetReady(db.Ready() && loginWorks && !leakedPasswordMayWork)
 }
 
-// withoutAdditions removes the defaults, and the entries that users have added to the PGDatabase. It
-// sorts the other entries.
-func withoutAdditions(observed, desired databaseSpec) databaseSpec {
-	owned := slices.DeleteFunc(slices.Clone(observed.ForProvider.Extensions), func(e postgresqlv1alpha1.Extension) bool {
-		return !slices.ContainsFunc(desired.ForProvider.Extensions, func(o postgresqlv1alpha1.Extension) bool { return o.Name == e.Name })
+// comparableDatabaseSpec prepares a spec for the check whether the PGDatabase is up to date. It sorts
+// the lists and drops the entries that users have added, so that neither counts as drift.
+func comparableDatabaseSpec(spec, desired databaseSpec) databaseSpec {
+	p, want := spec.ForProvider, desired.ForProvider
+	// These two have defaults and cannot be changed, so a difference is ignored.
+	p.Template, p.Encoding = want.Template, want.Encoding
+	p.Extensions = slices.DeleteFunc(slices.Clone(p.Extensions), func(e postgresqlv1alpha1.Extension) bool {
+		return !slices.ContainsFunc(want.Extensions, func(w postgresqlv1alpha1.Extension) bool { return w.Name == e.Name })
 	})
-	slices.SortFunc(owned, func(a, b postgresqlv1alpha1.Extension) int { return cmp.Compare(a.Name, b.Name) })
-	p, want := &observed.ForProvider, desired.ForProvider
-	p.Extensions = owned
-	p.Template, p.Encoding = want.Template, want.Encoding // Both are immutable.
+	slices.SortFunc(p.Extensions, func(a, b postgresqlv1alpha1.Extension) int { return cmp.Compare(a.Name, b.Name) })
 	p.Schemas = slices.DeleteFunc(slices.Sorted(slices.Values(p.Schemas)), func(s string) bool { return !slices.Contains(want.Schemas, s) })
 	p.Settings = maps.Clone(p.Settings)
 	maps.DeleteFunc(p.Settings, func(name string, value postgresqlv1alpha1.SettingValue) bool { return want.Settings[name] != value })
-	return observed
+	return databaseSpec{ProviderConfigRef: spec.ProviderConfigRef, ForProvider: p}
 }
 
 // connectionSettings returns how applications connect, and whether the PGDatabase has

@@ -44,7 +44,7 @@ func (t *tenant) newLogin(entry v1alpha1.TenantLogin) *additionalLogin {
 	role := composite.Get[loginSpec, postgresqlv1alpha1.PGLoginStatus](t.Builder, prefixLogin+entry.Name, postgresqlv1alpha1.PGLoginGroupVersionKind)
 	c := t.newCredential("-"+entry.Name, names.LoginPath(t.Subject.Namespace, t.Subject.Name, entry.Name), *entry.SecretName)
 	if t.database.Exists { // Without a PGDatabase, no login counts as verified.
-		c.verified = role.Status.AtProvider.CredentialVersion.KV
+		c.verifiedVersion = role.Status.AtProvider.CredentialVersion.KV
 	}
 	c.setRole(dbname.Login(t.Subject.Namespace, t.Subject.Name, entry.Name), entry.Rotation, role.Status.AtProvider.CredentialObservation)
 	c.ConflictAdvice = "remove the login, and add it again with another secretName."
@@ -93,28 +93,34 @@ func (l *additionalLogin) compose(secretTaken bool) composite.Condition {
 	if l.expired() {
 		l.request.Every = nil // It cannot rotate, and would be reported as overdue.
 	}
-	l.planRotation(l.role.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified), l.role.Ready())
-	if _, known := t.connectionSettings(); known && l.usernameIsKnown() || l.BaoSecret.Exists {
+	// Current has the conditions of the PGLogin, or none until it has the desired spec.
+	loginVerified := l.role.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified)
+	l.planRotation(roleState{loginVerified: loginVerified, ready: l.role.Ready()})
+	if _, settingsKnown := t.connectionSettings(); l.BaoSecret.Exists || (settingsKnown && l.usernameIsKnown()) {
 		l.store()
 	}
-	verified := l.loginIsCurrent() && l.role.Conditions.AreTrue(postgresqlv1alpha1.TypeLoginVerified)
-	l.role.SetReady(l.expired() || l.role.Ready() && l.BaoSecret.Ready() && verified)
+	passwordWorks := l.BaoSecret.Ready() && loginVerified && l.loginIsCurrent()
+	l.role.SetReady(l.expired() || (l.role.Ready() && passwordWorks))
+
 	// The policy of the access method Kubernetes must include the KV secret of this login.
-	readable := t.access.ready && (t.accessMethod() != openbaov1alpha1.AccessKubernetes || t.access.policy.Ready())
-	deliverable := l.BaoSecret.Ready() && readable && l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady)
-	if l.ExternalSecret.Exists || (deliverable && !secretTaken) {
+	storeCanRead := t.access.ready && (t.accessMethod() != openbaov1alpha1.AccessKubernetes || t.access.policy.Ready())
+	deliverable := l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady) && l.BaoSecret.Ready() && storeCanRead && !secretTaken
+	if l.ExternalSecret.Exists || deliverable {
 		l.deliver()
 	}
 	return l.condition()
 }
 
-// usernameIsKnown is false until the PGLogin has reported its current role, if the Tenant can have
-// adopted a rotated login. A Tenant that has written the only version of its own password has not.
+// usernameIsKnown reports whether the user name for a new BaoSecret is certain. Rotations alternate
+// between two roles. A new login starts with the first, but a recreated Tenant may inherit a login
+// that uses the second. Such a Tenant must wait until the PGLogin reports the current role.
 func (l *additionalLogin) usernameIsKnown() bool {
+	// A Tenant is certainly new if it has written the only version of the owner role's KV secret.
 	owner := l.tenant.credential
-	kv, created := owner.KV(), composite.Time(owner.BaoSecret.Metadata.CreationTimestamp)
-	mayBeAdopted := kv.Version > 1 || kv.CreatedTime != nil && kv.CreatedTime.Time.Before(created)
-	return l.observed.Login != "" || !mayBeAdopted
+	kv, baoSecretCreated := owner.KV(), composite.Time(owner.BaoSecret.Metadata.CreationTimestamp)
+	kvIsInherited := kv.CreatedTime != nil && kv.CreatedTime.Time.Before(baoSecretCreated)
+	tenantIsNew := kv.Version <= 1 && !kvIsInherited
+	return tenantIsNew || l.observed.Login != ""
 }
 
 // condition returns LoginsReady for this login, after its resources are composed.
@@ -123,7 +129,7 @@ func (l *additionalLogin) condition() composite.Condition {
 	if message := l.leakMessage(); message != "" && !l.expired() {
 		return composite.Waiting(ct, "Login %q: %s", l.entry.Name, message)
 	}
-	if l.expired() || l.role.Ready() && l.ExternalSecret.Ready() {
+	if l.expired() || (l.role.Ready() && l.ExternalSecret.Ready()) {
 		return composite.Available(ct)
 	}
 
@@ -158,14 +164,12 @@ func (l *additionalLogin) composeRole() {
 		LoginCheck:      l.loginCheck(),
 	}
 	p.DatabaseRef.Name = l.tenant.database.Name
-	l.role.Annotations[composite.AnnotationExternalName] = l.firstRole
+	l.role.DesiredAnnotations[composite.AnnotationExternalName] = l.firstRole
 	l.role.Compose(loginSpec{ProviderConfigRef: composite.ConfigRef(l.tenant.spec.InstanceRef.Name), ForProvider: p})
 }
 
-// composeRemovedLogins deletes the roles and KV secrets of logins that are not in the spec any more.
-// It first marks their managed resources as removed, because the provider keeps the external
-// resources of a live Tenant otherwise. Then it leaves them out: a PGLogin only after its access has
-// ended. It returns a message for each login until then.
+// composeRemovedLogins deletes the PGLogins and BaoSecrets of logins that are not in the spec any
+// more, after it has marked them as removed. It returns a message for each login that has access.
 func (t *tenant) composeRemovedLogins() (revoking []string) {
 	for _, resource := range slices.Sorted(maps.Keys(t.Observed)) {
 		gvk := postgresqlv1alpha1.PGLoginGroupVersionKind
@@ -177,22 +181,23 @@ func (t *tenant) composeRemovedLogins() (revoking []string) {
 		if !ok || slices.ContainsFunc(t.spec.Logins, func(l v1alpha1.TenantLogin) bool { return l.Name == login }) {
 			continue
 		}
-		o := composite.Get[map[string]any, struct{}](t.Builder, resource, gvk)
+		o := composite.Get[map[string]any, struct{}](t.Builder, resource, gvk) // Untyped, to fit both kinds.
 		forProvider, _ := o.Spec["forProvider"].(map[string]any)
 		marked := o.Metadata.Annotations[commonv1alpha1.AnnotationRemoved] != "" && forProvider["deletionPolicy"] == string(commonv1alpha1.DeletionDelete)
-		ready, _ := o.Conditions.Get(xpv2.TypeReady)
 		// A removed PGLogin reports Deleting once the provider has revoked its access.
+		ready, _ := o.Conditions.Get(xpv2.TypeReady)
 		hasAccess := gvk == postgresqlv1alpha1.PGLoginGroupVersionKind && ready.Reason != xpv2.ReasonDeleting
 		if forProvider == nil || (marked && !hasAccess) {
-			continue // Crossplane deletes the resource.
+			continue // Crossplane deletes a resource that is not composed.
 		}
 		if hasAccess {
 			revoking = append(revoking, fmt.Sprintf("The removed login %q may still have access: see %s.", login, o))
 		}
+		// Compose the observed spec with the mark. Without it, the provider keeps the role or KV secret.
 		forProvider["deletionPolicy"] = string(commonv1alpha1.DeletionDelete)
-		o.Annotations[commonv1alpha1.AnnotationRemoved] = "true"
-		if name := o.Metadata.Annotations[composite.AnnotationExternalName]; name != "" {
-			o.Annotations[composite.AnnotationExternalName] = name
+		o.DesiredAnnotations[commonv1alpha1.AnnotationRemoved] = "true"
+		if observed := o.Metadata.Annotations[composite.AnnotationExternalName]; observed != "" {
+			o.DesiredAnnotations[composite.AnnotationExternalName] = observed
 		}
 		o.Compose(o.Spec)
 		o.SetReady(false)

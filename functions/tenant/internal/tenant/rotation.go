@@ -20,6 +20,9 @@ import (
 // Rotations alternate between two PostgreSQL roles: the first role and its "second login". The
 // unused role gets the new password. The other keeps working for a grace period, the overlap.
 
+// roleState is what the PGDatabase or PGLogin reports about the role of a credential.
+type roleState struct{ loginVerified, ready bool }
+
 // maxClockSkew is how far rotation.leakedAt can be in the future. A later time would hide all leaks
 // until then.
 const maxClockSkew = 5 * time.Minute
@@ -40,57 +43,74 @@ func (c *credential) secondLogin() *postgresqlv1alpha1.SecondLogin {
 	return &postgresqlv1alpha1.SecondLogin{Name: dbname.SecondLogin(c.firstRole), UsernameKey: keyUsername, Overlap: c.request.Overlap, LeakedAt: c.leakedAt()}
 }
 
-// planRotation sets the user name and the rotation. It starts a rotation only if the previous one is
-// complete, except after a leak. The arguments are conditions of the PGDatabase or PGLogin.
+// planRotation sets c.username and c.rotation, which become the spec of the BaoSecret. They keep their
+// current values unless a rotation starts. If one is due but must wait, c.waitMessage says why.
 //
 // A rotation changes both in one update. So one version of the KV secret has the new user name and
 // the new password, and the previous credential keeps working.
-func (c *credential) planRotation(loginVerified, ready bool) {
-	c.username, c.rotation = c.roleOf(cmp.Or(c.imported.Username, c.value(keyUsername), c.observed.Login)), c.lastRotation()
+func (c *credential) planRotation(role roleState) {
+	// An import dictates the user name. Otherwise the BaoSecret has it or, if that is new, the provider.
+	c.username = c.roleOf(cmp.Or(c.imported.Username, c.value(keyUsername), c.observed.Login))
+	c.rotation = c.lastRotation()
 	if every := c.request.Every; every != nil {
 		c.rotation.MaxAge = &metav1.Duration{Duration: every.Duration + overdueAfter}
 	}
-	next, slot := c.rotation, c.rotationTime()
-	next.Trigger, next.LeakedAt = cmp.Or(c.request.Trigger, next.Trigger), c.leakedAt()
-	leaked := commonv1alpha1.Later(next.LeakedAt, c.rotation.LeakedAt)
+
+	// Three fields of the Tenant's spec.rotation can ask for a rotation: leakedAt, trigger and every.
+	next := openbaov1alpha1.Rotation{Trigger: cmp.Or(c.request.Trigger, c.rotation.Trigger), LeakedAt: c.leakedAt(), MaxAge: c.rotation.MaxAge}
+	leaked, scheduled := commonv1alpha1.Later(next.LeakedAt, c.rotation.LeakedAt), c.rotationTime()
 	switch {
-	case leaked, next.Trigger != c.rotation.Trigger:
-		next.ScheduledTime = nil
-	case slot.IsZero() || slot.After(c.tenant.in.Now):
-		return
+	case leaked: // A leaked password is replaced without waiting.
+	case next.Trigger != c.rotation.Trigger:
+		c.waitMessage = c.rotationWaitMessage(role)
+	case !scheduled.IsZero() && !scheduled.After(c.tenant.in.Now):
+		next.ScheduledTime = &metav1.Time{Time: scheduled}
+		c.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.ready), c.rotationWaitMessage(role))
 	default:
-		next.ScheduledTime = &metav1.Time{Time: slot}
-		if c.waitMessage = c.automaticRotationWaitMessage(ready); c.waitMessage != "" {
-			return
-		}
+		return // No rotation is due.
 	}
-	var username string
-	if username, c.waitMessage = c.nextUsername(leaked, loginVerified); c.waitMessage == "" {
-		c.username, c.rotation = username, next
+	if c.waitMessage == "" {
+		c.username, c.rotation = c.nextUsername(leaked), next
 	}
 }
 
-// nextUsername returns the user name for a new password, or why the rotation must wait.
-func (c *credential) nextUsername(leaked, loginVerified bool) (username, waitMessage string) {
-	stored, _ := c.BaoSecret.Conditions.Get(xpv2.TypeReady)
-	delivered := loginVerified && c.loginIsCurrent() && c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced)
-	workedLast := c.roleOf(cmp.Or(c.observed.Login, c.username))
-	switch previous := c.observed.PreviousLogin; {
-	case !c.BaoSecret.Exists:
-		return c.username, ""
-	case c.secondLogin().KeepsUsername(), stored.Reason == openbaov1alpha1.ReasonDataLost:
-		return workedLast, "" // There is no previous password to keep.
-	case leaked:
-		return c.otherRole(workedLast), "" // The provider revokes both roles first.
+// rotationWaitMessage is empty if the other role is unused and the current one works.
+func (c *credential) rotationWaitMessage(role roleState) string {
+	previous := c.observed.PreviousLogin
+	currentWorks := role.loginVerified && c.loginIsCurrent() && c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced)
+	switch {
+	case !c.BaoSecret.Exists || c.rotatesInPlace():
+		return "" // No previous password has to keep working.
 	case c.imported.Username != "":
-		return "", "The rotation starts after import.revokeOldPassword has ended the old password."
+		return "The rotation starts after import.revokeOldPassword has ended the old password."
 	case previous != nil && previous.ValidUntil != nil:
-		return "", fmt.Sprintf("The rotation starts when the previous login %q ends, at %s at the latest. A shorter rotation.overlap ends it earlier.",
+		return fmt.Sprintf("The rotation starts when the previous login %q ends, at %s at the latest. A shorter rotation.overlap ends it earlier.",
 			previous.Name, previous.ValidUntil.UTC().Format(time.RFC3339))
-	case previous != nil || !delivered:
-		return "", messageRotationWaits
+	case previous != nil || !currentWorks:
+		return messageRotationWaits
 	}
-	return c.otherRole(c.username), ""
+	return ""
+}
+
+// nextUsername returns the role that gets the new password.
+func (c *credential) nextUsername(leaked bool) string {
+	// The role that the provider reports as current. During a rotation, c.username is ahead of it.
+	activeRole := c.roleOf(cmp.Or(c.observed.Login, c.username))
+	switch {
+	case !c.BaoSecret.Exists:
+		return c.username // This is the first password.
+	case c.rotatesInPlace():
+		return activeRole
+	case leaked:
+		return c.otherRole(activeRole) // A rotation may be unfinished. The provider revokes both roles first.
+	}
+	return c.otherRole(c.username)
+}
+
+// rotatesInPlace reports whether the user name stays: the overlap is 0, or the password is lost.
+func (c *credential) rotatesInPlace() bool {
+	ready, _ := c.BaoSecret.Conditions.Get(xpv2.TypeReady)
+	return c.secondLogin().KeepsUsername() || ready.Reason == openbaov1alpha1.ReasonDataLost
 }
 
 // lastRotation returns the request for which the current password was generated, or is being

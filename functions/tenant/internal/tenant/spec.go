@@ -79,7 +79,7 @@ func validate(spec v1alpha1.TenantSpec) error {
 	v.connectionLimit("connectionLimit", *spec.ConnectionLimit)
 	policy, kind := spec.DeletionPolicy, spec.SecretStoreRef.Kind
 	v.require("deletionPolicy", policy == commonv1alpha1.DeletionRetain || policy == commonv1alpha1.DeletionDelete, "must be Retain or Delete")
-	v.require("secretStoreRef.kind", kind == delivery.SharedStore.Kind || kind == delivery.StoreKind, "must be ClusterSecretStore or SecretStore")
+	v.require("secretStoreRef.kind", kind == delivery.ClusterStoreKind || kind == delivery.StoreKind, "must be ClusterSecretStore or SecretStore")
 	if a := spec.Access; a != nil {
 		both, neither := a.Kubernetes != nil && a.Shared != nil, a.Kubernetes == nil && a.Shared == nil
 		v.require("access", !both && !neither, "set exactly one of kubernetes and shared")

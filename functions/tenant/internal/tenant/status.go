@@ -33,7 +33,7 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 		Resources:    t.Resources,
 		Conditions:   append(conditions, composite.Availability(ready, cause)),
 		Ready:        ready,
-		InProgress:   !ready && t.isNew() && !slices.ContainsFunc(conditions, failed),
+		InProgress:   !ready && t.awaitsFirstLogin() && !slices.ContainsFunc(conditions, failed),
 		Requirements: t.requirements,
 	}
 	for _, p := range status.PreviousLogins() {
@@ -41,52 +41,51 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 			out.Warnings = append(out.Warnings, composite.Warning{Reason: "PreviousLoginInUse", Message: p.Summary()})
 		}
 	}
-	if err := t.setStatus(out, status); err != nil {
-		return nil, fmt.Errorf("cannot render status: %w", err)
+	if out.IsCreating(t.in) { // A new Tenant that has been InProgress since its first call.
+		return out, t.setCreationStatus(out, status)
 	}
-	return out, nil
+	return out, t.setFullStatus(out, status)
 }
 
-// setStatus adds the status to the composition. It shows less during the creation, and keeps the
-// previous status while the conditions change.
-func (t *tenant) setStatus(out *composite.Composition, status *v1alpha1.TenantStatus) (err error) {
+// setFullStatus sets out.Status. Crossplane writes the status first and the conditions in a second
+// update, so a client could read a new status with old conditions. To prevent that, the previous
+// status stays until the new conditions are written, and the next call returns the new one.
+func (t *tenant) setFullStatus(out *composite.Composition, status *v1alpha1.TenantStatus) (err error) {
 	xr := t.in.Composite
-	if out.IsCreating(t.in) {
-		if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(t.creationStatus(status)); err == nil {
-			out.ReportCreation(xr)
-		}
-		return err
-	}
-
 	if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(status); err != nil {
-		return err
+		return fmt.Errorf("cannot render status: %w", err)
 	}
-	// The struct would omit 0, which marks the status as outdated.
+	// The value 0 means that the status is outdated. Set it in the map, because the struct omits 0.
 	out.Status["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, out.Ready)
-	// Clients that wait for Ready read the status next, so the status comes first in that case.
-	if becomesReady := out.Ready && composite.ReportsNotReady(xr); !becomesReady {
-		out.WriteConditionsFirst(xr, t.Subject)
+	// Clients that wait for Ready read the status next, so it must not be held back then.
+	becomesReady := out.Ready && composite.ReportsNotReady(xr)
+	if !becomesReady {
+		out.KeepStatusWhileConditionsChange(xr, t.Subject) // This can replace out.Status, so it comes first.
 	}
-	out.EndCreation(xr)
-	// A previous status with Retain would hide a risk of data loss.
+	out.EndCreation(xr) // Adds the generation to conditions that setCreationStatus has left.
+	// Never hold back Delete: a previous status with Retain would hide a risk of data loss.
 	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
 		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
 	}
 	return nil
 }
 
-// creationStatus reduces the status to fields that change only once during the creation: when the
-// provider has finished and External Secrets is next.
-func (t *tenant) creationStatus(s *v1alpha1.TenantStatus) *v1alpha1.TenantStatus {
-	out := &v1alpha1.TenantStatus{Phase: v1alpha1.PhasePlanned, Database: s.Database, Owner: s.Owner, SecretRef: s.SecretRef, DeletionPolicy: s.DeletionPolicy}
+// setCreationStatus sets a short out.Status and constant conditions, because each update of a new
+// Tenant causes another reconcile. Only the phase changes, when the ExternalSecret is composed.
+func (t *tenant) setCreationStatus(out *composite.Composition, s *v1alpha1.TenantStatus) (err error) {
+	short := &v1alpha1.TenantStatus{Phase: v1alpha1.PhasePlanned, Database: s.Database, Owner: s.Owner, SecretRef: s.SecretRef, DeletionPolicy: s.DeletionPolicy}
 	if _, composed := t.Resources[delivery.ResourceExternalSecret]; composed {
-		out.Phase = v1alpha1.PhaseExternalSecretCreated // Crossplane creates it before it writes the status.
+		short.Phase = v1alpha1.PhaseExternalSecretCreated // Crossplane creates it before it writes the status.
 	}
-	return out
+	if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(short); err != nil {
+		return fmt.Errorf("cannot render status: %w", err)
+	}
+	out.ReportCreation(t.in.Composite) // Replaces the conditions.
+	return nil
 }
 
-// isNew reports whether the Tenant has a Secret that was never delivered and verified.
-func (t *tenant) isNew() bool {
+// awaitsFirstLogin reports whether the Tenant has a Secret that was never delivered and verified.
+func (t *tenant) awaitsFirstLogin() bool {
 	ownerIsNew := !t.credential.Written() || t.database.Status.AtProvider.LoginVerifiedTime == nil
 	loginIsNew := func(l *additionalLogin) bool { return l.observed.LoginVerifiedTime == nil && !l.expired() }
 	return ownerIsNew || slices.ContainsFunc(t.logins, loginIsNew)

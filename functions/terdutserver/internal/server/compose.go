@@ -47,7 +47,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	out.Status["observedGeneration"] = composite.ObservedGeneration(in.Composite, c.subject, out.Ready)
 	// A TerdutServer also waits for time to pass before it restarts its replicas.
 	out.InProgress = isTeam && cause(out.Conditions).Reason == v1alpha1.ReasonWaiting
-	out.WriteConditionsFirst(in.Composite, c.subject)
+	out.KeepStatusWhileConditionsChange(in.Composite, c.subject)
 	return out, nil
 }
 
