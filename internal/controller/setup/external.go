@@ -21,7 +21,9 @@ type Object interface {
 }
 
 // connector wraps the connector of a kind. It and its external client report errors in the Ready
-// condition, and record creates and deletes in the progress of the reconcile.
+// condition. They also set two flags in the context of the reconcile, progress.created and
+// progress.deleted. After either, the status writer skips its update. After deleted, withProgress
+// requeues at once.
 type connector[T Object] struct {
 	managed.TypedExternalConnector[T]
 
@@ -31,8 +33,9 @@ type connector[T Object] struct {
 func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
 	e, err := c.TypedExternalConnector.Connect(ctx, mg)
 	if err != nil {
-		if c.orphaner.orphan(ctx, mg, err) {
-			// For a deleted object this client finds no external resource, so the finalizer is removed.
+		// A terminating namespace may have lost the provider config that a deleted object needs. Then
+		// give up the external resource: the stub client reports it as gone, so the finalizer is removed.
+		if c.orphaner.givesUpDeletion(ctx, mg, err) {
 			return connect.Waiting[T](connect.ReasonOf(err, ReasonUnknown), err.Error()), nil
 		}
 		markUnknown(mg, err)

@@ -40,9 +40,9 @@ type orphaner struct {
 	log      logging.Logger
 }
 
-// orphan reports whether the object can be removed although its connector returned an error, and
-// records that.
-func (r *orphaner) orphan(ctx context.Context, mg Object, err error) bool {
+// givesUpDeletion reports whether the object can be removed although its connector returned an
+// error, and records that.
+func (r *orphaner) givesUpDeletion(ctx context.Context, mg Object, err error) bool {
 	if r == nil || !meta.WasDeleted(mg) || !connect.IsLocalConfigMissing(err, mg) {
 		return false
 	}

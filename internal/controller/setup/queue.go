@@ -36,7 +36,7 @@ type fairQueue struct {
 }
 
 func newFairQueue(name string, r workqueue.TypedRateLimiter[reconcile.Request], limit int) *fairQueue {
-	t := &roundRobin{limit: limit, waiting: map[string][]reconcile.Request{}, running: map[string]int{}, unfinished: map[reconcile.Request]bool{}}
+	t := &roundRobin{limit: limit, waiting: map[string][]reconcile.Request{}, running: map[string]int{}, firstRetry: map[reconcile.Request]bool{}}
 	return &fairQueue{roundRobin: t, TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(r,
 		workqueue.TypedRateLimitingQueueConfig[reconcile.Request]{
 			DelayingQueue: workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[reconcile.Request]{
@@ -46,18 +46,24 @@ func newFairQueue(name string, r workqueue.TypedRateLimiter[reconcile.Request], 
 		})}
 }
 
-// Done implements workqueue.TypedInterface. It wakes no other worker, because the worker that calls
-// it calls Get next, and gets the request that can start now.
+// Done implements workqueue.TypedInterface. The queue hides the requests of a namespace at its limit
+// (see Len), so Done can make one available. No worker needs waking: the caller calls Get next.
 func (q *fairQueue) Done(r reconcile.Request) {
-	q.roundRobin.done(r.Namespace)
+	q.roundRobin.mu.Lock()
+	q.roundRobin.running[r.Namespace]--
+	if q.roundRobin.running[r.Namespace] == 0 {
+		delete(q.roundRobin.running, r.Namespace)
+	}
+	q.roundRobin.mu.Unlock()
 	q.TypedRateLimitingInterface.Done(r)
 }
 
-// AddRateLimited puts the first retry ahead of the other requests of its namespace. A creation needs
-// such a retry. Its writes then follow each other closely, and Crossplane handles them together.
+// AddRateLimited puts the first retry ahead of the other requests of its namespace. The managed
+// reconciler requeues an object after Create, to observe it. Without a wait in between, the object's
+// updates come close together, and Crossplane reconciles its composite resource once for all of them.
 func (q *fairQueue) AddRateLimited(r reconcile.Request) {
 	q.roundRobin.mu.Lock()
-	q.roundRobin.unfinished[r] = q.NumRequeues(r) == 0
+	q.roundRobin.firstRetry[r] = q.NumRequeues(r) == 0
 	q.roundRobin.mu.Unlock()
 	q.TypedRateLimitingInterface.AddRateLimited(r)
 }
@@ -67,7 +73,7 @@ type roundRobin struct {
 	// limit is the maximum number of workers for each namespace.
 	limit int
 
-	// The queue has its own lock, but does not hold it when it calls done.
+	// The queue has its own lock, but does not hold it in Done and AddRateLimited.
 	mu sync.Mutex
 	// waiting has the requests of each namespace, and order has these namespaces. The first one has
 	// the next turn.
@@ -75,8 +81,8 @@ type roundRobin struct {
 	order   []string
 	// running is the number of workers that each namespace uses.
 	running map[string]int
-	// unfinished requests go to the front when they are added next.
-	unfinished map[reconcile.Request]bool
+	// firstRetry has the requests that go to the front when they are added next.
+	firstRetry map[reconcile.Request]bool
 }
 
 // Touch implements workqueue.Queue. A request that is added again keeps its place.
@@ -90,10 +96,10 @@ func (t *roundRobin) Push(r reconcile.Request) {
 		t.order = append(t.order, r.Namespace)
 	}
 	position := len(t.waiting[r.Namespace])
-	if t.unfinished[r] {
+	if t.firstRetry[r] {
 		position = 0
 	}
-	delete(t.unfinished, r)
+	delete(t.firstRetry, r)
 	t.waiting[r.Namespace] = slices.Insert(t.waiting[r.Namespace], position, r)
 }
 
@@ -124,13 +130,4 @@ func (t *roundRobin) Pop() reconcile.Request {
 	t.waiting[namespace] = others
 	t.order = append(t.order, namespace)
 	return r
-}
-
-// done frees a worker of a namespace.
-func (t *roundRobin) done(namespace string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.running[namespace]--; t.running[namespace] == 0 {
-		delete(t.running, namespace)
-	}
 }

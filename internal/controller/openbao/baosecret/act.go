@@ -9,9 +9,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// act applies a plan and returns the new KV secret. It writes the ownership mark to the custom
-// metadata, then the data, then the tags (custom metadata) that describe that data. After an
-// interruption, the next reconcile continues.
+// act applies a plan and returns the new KV secret. Tags are entries of its custom metadata. act first
+// writes the tags that mark the owner and announce a rotation (tagRotating), then the data, then the
+// tags that describe that data. After an interruption, the next reconcile continues.
 func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, error) {
 	if p.metadata != nil {
 		if err := e.client.WriteMetadata(ctx, e.mount, e.path, *p.metadata); err != nil {
@@ -22,17 +22,17 @@ func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, 
 			return kvSecret{}, err
 		}
 	}
-	version := p.version
+	version := p.readVersion
 	if p.data != nil {
 		version++
-		if _, err := e.client.WriteData(ctx, e.mount, e.path, p.data, p.version); err != nil {
+		if _, err := e.client.WriteData(ctx, e.mount, e.path, p.data, p.readVersion); err != nil {
 			e.cancelRotation(ctx, owner, p, err)
 			return kvSecret{}, err
 		}
 	}
 	secret, err := e.read(ctx, version)
 	if err == nil && p.data != nil {
-		err = e.changeTags(ctx, owner, secret.metadata, p.tags)
+		err = e.changeTags(ctx, owner, secret.metadata, p.tagsAfterData)
 	}
 	return secret, err
 }
@@ -44,13 +44,15 @@ func (e *external) verifyMark(ctx context.Context, owner identity, p *plan) erro
 	if err != nil && !openbao.IsNotFound(err) {
 		return err
 	}
-	if m == nil || m.MetadataVersion != 0 && m.MetadataVersion <= p.metadata.MetadataVersion {
+	// A standby node may not show the write yet. Servers without metadata versions report 0.
+	predatesWrite := m == nil || (m.MetadataVersion != 0 && m.MetadataVersion <= p.metadata.MetadataVersion)
+	if predatesWrite {
 		return errStale
 	}
 	if !owner.owns(m) {
 		return connect.WithReason(errors.New(owner.conflict(m, e.name)), v1alpha1.ReasonConflict)
 	}
-	if m.CurrentVersion != p.version {
+	if m.CurrentVersion != p.readVersion {
 		return connect.WithReason(errors.New("the KV secret was changed by another client: retrying"), v1alpha1.ReasonCASMismatch)
 	}
 	return nil
@@ -76,7 +78,8 @@ func (e *external) changeTags(ctx context.Context, owner identity, m *openbao.Me
 // next reconcile could mistake the version of that client for the result of the rotation. If the
 // tag is from an earlier plan, it remains, because that plan may have written the version.
 func (e *external) cancelRotation(ctx context.Context, owner identity, p *plan, cause error) {
-	if p.rotation == "" || p.metadata == nil || ReasonOf(cause) != v1alpha1.ReasonCASMismatch {
+	thisPlanWroteTag := p.rotation != "" && p.metadata != nil
+	if !thisPlanWroteTag || ReasonOf(cause) != v1alpha1.ReasonCASMismatch {
 		return
 	}
 	// Best effort: the next reconcile compares the values.

@@ -12,31 +12,38 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// A plan has the changes of a KV secret, in the order in which they are written. Tags are entries
-// of its custom metadata. If reason is set, the plan is blocked and nothing is written.
+// A plan has up to three writes to a KV secret. Tags are entries of its custom metadata, and an empty
+// value removes a tag. The order lets the next reconcile finish an interrupted plan:
+//
+//  1. metadata: the tags of the owner, and tagRotating, which announces a rotation.
+//  2. data: the new version.
+//  3. tagsAfterData: tagGenerated lists the generated keys. tagRotated replaces tagRotating.
 type plan struct {
+	// reason and message say why the plan is blocked. Nothing is written then.
 	reason  xpv2.ConditionReason
 	message string
 
-	// metadata marks the KV secret before its data is written.
-	metadata *openbao.MetadataWrite
-	// data replaces the current version.
-	data    map[string]json.RawMessage
-	version int
-	// tags are the changes of the custom metadata after the data was written.
-	tags map[string]string
+	metadata      *openbao.MetadataWrite
+	data          map[string]json.RawMessage
+	tagsAfterData map[string]string // Only set together with data.
+	// readVersion is the version that data replaces, for check-and-set. It is 0 if there is none.
+	readVersion int
 	// rotation is the value of tagRotating, if the plan rotates values.
 	rotation string
 }
 
-func (p *plan) empty() bool { return p.metadata == nil && p.data == nil }
+func (p *plan) blocked() bool { return p.reason != "" }
+func (p *plan) creates() bool { return p.readVersion == 0 }
+func (p *plan) empty() bool   { return p.metadata == nil && p.data == nil }
 
 // decide compares the KV secret with the spec. It has no side effects.
 func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name string) *plan {
 	params, secret := mg.Spec.ForProvider, f.kvSecret
-	// An adoption that allows recreating a missing KV secret stays valid until data is written,
-	// even if an interrupted reconcile has already written the ownership tags.
-	recreate := canRecreate(secret.metadata, name, f.owner, cfg.Server) || (secret.version() == 0 && canRecreate(nil, name, f.owner, cfg.Server))
+	// An administrator can allow new values for lost data, in an adoption of the provider config. One
+	// for a missing KV secret (nil metadata) stays valid until data is written, even if an interrupted
+	// reconcile has already written the tags of the owner.
+	recreateMissing := secret.version() == 0 && canRecreate(nil, name, f.owner, cfg.Server)
+	recreate := recreateMissing || canRecreate(secret.metadata, name, f.owner, cfg.Server)
 	loss := describeLoss(mg, secret)
 	switch {
 	case ownershipOf(secret.metadata, name, f.owner, cfg.Server) == conflicting:
@@ -62,24 +69,26 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 	return planWrites(params, f, rot, data, dataChanged)
 }
 
-// planWrites returns the plan that stores the data. Tags that describe new data are written after
-// it. If the data has not changed, one write sets all tags.
+// planWrites returns the plan that stores the data. rot has the tags that a rotation needs before and
+// after the data is written.
 func planWrites(params v1alpha1.BaoSecretParameters, f *facts, rot rotationPlan, data map[string]json.RawMessage, dataChanged bool) *plan {
-	p := &plan{version: f.kvSecret.version(), tags: rot.after}
-	p.tags[tagGenerated] = generatedKeys(params.Data, data)
-	tagsBeforeData := f.owner.tags()
-	tagsBeforeData[tagRetained] = "" // An empty value removes the tag.
-	maps.Copy(tagsBeforeData, rot.before)
+	p := &plan{readVersion: f.kvSecret.version()}
+	before := f.owner.tags()
+	before[tagRetained] = "" // The KV secret has an owner, so it is not retained any more.
+	maps.Copy(before, rot.before)
+	rot.after[tagGenerated] = generatedKeys(params.Data, data)
+
 	if dataChanged {
-		p.data, p.rotation = data, rot.before[tagRotating]
+		p.data, p.tagsAfterData = data, rot.after
+		p.rotation = rot.before[tagRotating]
 	} else {
 		if rot.newValues {
-			// The spec has no generated values, so the rotation is complete without a new version.
-			tagsBeforeData[tagRotating], p.tags[tagRotated] = "", newRotation(params.Rotation, p.version).String()
+			// The spec has no generated values to replace, so the current version completes the rotation.
+			markRotated(rot.after, newRotation(params.Rotation, p.readVersion).String())
 		}
-		maps.Copy(tagsBeforeData, p.tags)
+		maps.Copy(before, rot.after) // Without new data, the first write sets all tags.
 	}
-	p.metadata = metadataWrite(f.kvSecret.metadata, tagsBeforeData, params.MaxVersions)
+	p.metadata = metadataWrite(f.kvSecret.metadata, before, params.MaxVersions)
 	return p
 }
 

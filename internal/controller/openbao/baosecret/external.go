@@ -47,7 +47,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 		return upToDate, nil
 	}
 	p := decide(mg, f, e.cfg, e.name)
-	willWrite := p.reason == "" && (p.version == 0 || !p.empty())
+	willWrite := !p.blocked() && (p.creates() || !p.empty())
 	if willWrite {
 		switch err := e.checkRestoredCopy(ctx, mg, p); {
 		case connect.ReasonOf(err, "") == v1alpha1.ReasonRestoredCopy:
@@ -58,30 +58,30 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 	}
 	e.reportPlan(mg, p)
 	switch {
-	case p.reason != "":
-		return upToDate, nil // The plan is blocked, so the runtime must not call Create or Update.
-	case f.kvSecret.version() == 0:
+	case p.blocked():
+		return upToDate, nil // The runtime must not call Create or Update.
+	case p.creates():
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
 	}
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: p.empty()}, nil
 }
 
-// checkRestoredCopy fails with ReasonRestoredCopy if the KV secret has the password of a database
-// on a server that another copy of this Kubernetes cluster uses. A restored copy of a cluster must
-// not change the passwords of the original. Only that server can reveal a copy, so stored data is not
-// replaced while it does not answer.
+// checkRestoredCopy keeps a Kubernetes cluster that was restored from a backup from changing the
+// passwords of the original cluster. It asks the PostgreSQL server of each PGDatabase and PGLogin that
+// uses the KV secret, and fails with ReasonRestoredCopy if another copy of this cluster uses that server.
+// While a server does not answer, a plan can create data but not replace it.
 func (e *external) checkRestoredCopy(ctx context.Context, mg *v1alpha1.BaoSecret, p *plan) error {
-	users, err := e.users(ctx, mg)
+	dependents, err := e.users(ctx, mg)
 	if err != nil {
 		return err
 	}
-	replacesData := p.version > 0 && p.data != nil
-	for i := range users {
-		switch err := e.checkCopy(ctx, users[i].ModernManaged); {
+	replacesData := !p.creates() && p.data != nil
+	for _, d := range dependents {
+		switch err := e.checkCopy(ctx, d.ModernManaged); {
 		case errors.Is(err, postgresql.ErrRestoredCopy):
 			return connect.WithReason(err, v1alpha1.ReasonRestoredCopy)
 		case err != nil && replacesData:
-			return connect.WithReason(fmt.Errorf("the KV secret changes when the server of %s %q answers: %w", users[i].kind, users[i].GetName(), err),
+			return connect.WithReason(fmt.Errorf("the KV secret is not changed until the server of %s %q answers: %w", d.kind, d.GetName(), err),
 				v1alpha1.ReasonDatabaseUnreachable)
 		}
 	}
@@ -115,7 +115,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 			return e.fail(mg, err)
 		}
 		p := decide(mg, f, e.cfg, e.name)
-		if p.reason != "" {
+		if p.blocked() {
 			return connect.WithReason(errors.New(p.message), p.reason)
 		}
 		var r kvSecret

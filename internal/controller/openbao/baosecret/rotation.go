@@ -64,22 +64,28 @@ func planRotation(p v1alpha1.BaoSecretParameters, secret kvSecret, owner identit
 	if p.Rotation == nil || requestsNothing(p.Rotation) {
 		return plan
 	}
-	last, ok := rotationOf(secret.metadata, tagRotated)
+	last, hasLast := rotationOf(secret.metadata, tagRotated)
+	adoptedWithoutLeak := ownerChanged(secret.metadata, owner) && !commonv1alpha1.Later(p.Rotation.LeakedAt, last.LeakedAt)
 	switch {
-	case ok && last.fulfils(p.Rotation):
-		plan.before[tagRotating] = ""
-	case secret.version() == 0 || ownerChanged(secret.metadata, owner) && !commonv1alpha1.Later(p.Rotation.LeakedAt, last.LeakedAt):
-		// New values are not rotated. Those of an adopted KV secret are rotated only after a leak.
-		plan.before[tagRotating], plan.before[tagRotated] = "", newRotation(p.Rotation, max(secret.version(), 1)).String()
+	case hasLast && last.fulfils(p.Rotation):
+		plan.before[tagRotating] = "" // The request is fulfilled. Remove what an abandoned rotation has left.
+	case secret.version() == 0, adoptedWithoutLeak:
+		// Record the request as fulfilled by the adopted version, or by version 1, which is written next.
+		markRotated(plan.before, newRotation(p.Rotation, max(secret.version(), 1)).String())
 	case alreadyWritten:
-		plan.after[tagRotating], plan.after[tagRotated] = "", secret.metadata.CustomMetadata[tagRotating]
+		markRotated(plan.after, secret.metadata.CustomMetadata[tagRotating])
 	default:
 		next := newRotation(p.Rotation, secret.version()+1).String()
 		plan.newValues = true
 		plan.before[tagRotating] = next
-		plan.after[tagRotating], plan.after[tagRotated] = "", next
+		markRotated(plan.after, next)
 	}
 	return plan
+}
+
+// markRotated adds the changes of the tags that record a rotation as complete.
+func markRotated(tags map[string]string, rotation string) {
+	tags[tagRotating], tags[tagRotated] = "", rotation
 }
 
 // rotationWritten reports whether an interrupted rotation has written its version: all generated
@@ -92,7 +98,7 @@ func (e *external) rotationWritten(ctx context.Context, p v1alpha1.BaoSecretPara
 		return false, nil
 	}
 	if started.Version <= 1 {
-		return true, nil
+		return true, nil // There is no previous version to compare with.
 	}
 	var versions [2]*openbao.Data
 	for i, version := range [2]int{started.Version - 1, started.Version} {
@@ -111,7 +117,7 @@ func (e *external) rotationWritten(ctx context.Context, p v1alpha1.BaoSecretPara
 		}
 		before, existed := versions[0].Text(i.Key)
 		after, exists := versions[1].Text(i.Key)
-		if existed && (!exists || before == after) {
+		if replaced := exists && after != before; existed && !replaced {
 			return false, nil
 		}
 	}

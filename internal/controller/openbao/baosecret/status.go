@@ -58,13 +58,15 @@ func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecret
 	if v, ok := secret.metadata.Current(); ok {
 		o.CreatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 	}
+	// The tag for a new KV secret is written before its first version, so the version may be missing.
+	// A new KV secret gets the tag before its first version, so that version may not exist yet.
 	if last, ok := rotationOf(secret.metadata, tagRotated); ok && secret.version() >= last.Version {
 		o.RotationTrigger, o.RotationScheduledTime, o.RotationLeakedAt = last.Trigger, last.ScheduledTime, last.LeakedAt
-		// Version 1 is not a rotation. If the server has pruned the version, keep the known time.
-		if v, ok := secret.metadata.Versions[last.Version]; ok && last.Version > 1 {
+		sameRequest := previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime)
+		if v, exists := secret.metadata.Versions[last.Version]; exists && last.Version > 1 { // Version 1 is not a rotation.
 			o.RotatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
-		} else if previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime) {
-			o.RotatedTime = previous.RotatedTime
+		} else if sameRequest {
+			o.RotatedTime = previous.RotatedTime // The server may have pruned the version.
 		}
 	}
 }
@@ -81,12 +83,14 @@ func dataURL(address, mount, path string) string {
 // reportPlan sets the conditions after Observe. If an update is necessary, Update sets them.
 func (e *external) reportPlan(mg *v1alpha1.BaoSecret, p *plan) {
 	switch {
-	case p.reason != "":
+	case p.blocked():
 		setup.Report(mg, e.recorder, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, p.reason, p.message))
 		setup.Mark(mg, setup.NotReady(p.reason, p.message))
-	case p.version == 0:
-		// The reason of a failed create remains until a create succeeds.
-		if c := mg.GetCondition(v1alpha1.TypeKVSecretReady); c.Status != corev1.ConditionUnknown || c.Reason == "" {
+	case p.creates():
+		// After a failed create, fail has set Unknown with a reason. That stays until a create succeeds.
+		c := mg.GetCondition(v1alpha1.TypeKVSecretReady)
+		createFailed := c.Status == corev1.ConditionUnknown && c.Reason != ""
+		if !createFailed {
 			setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
 		}
 		setup.Mark(mg, xpv2.Creating())

@@ -44,6 +44,9 @@ const (
 	restartManager = "provider-terdut-restart"
 
 	eventRestarted event.Reason = "RestartedWorkload"
+
+	// restartNow is the result of decide for a workload that Update restarts. It is never reported.
+	restartNow = contract.ReasonNone
 )
 
 // A restart has the inputs for the decision whether one workload is restarted.
@@ -88,7 +91,7 @@ func (d *decision) decideRestarts(f *facts, now time.Time) {
 			continue
 		}
 		// Jobs and CronJobs are never restarted, but a hard-coded user name is reported for them too.
-		if isJob := w.selector == nil; isJob && !f.restart.loginKeys.fixedUsername(&w.template.Spec) {
+		if isJob := w.selector == nil; isJob && !f.restart.loginKeys.hardCodesUsername(&w.template.Spec) {
 			continue
 		}
 		r := restart{workload: w, facts: f, satisfied: d.satisfied.status == corev1.ConditionTrue}
@@ -96,9 +99,9 @@ func (d *decision) decideRestarts(f *facts, now time.Time) {
 			r.previous = *s.Restart
 		}
 		reason := r.decide(now)
-		if reason == contract.ReasonNone {
+		if reason == restartNow {
 			d.restarts = append(d.restarts, dueRestart{Workload: w.Workload, annotation: r.annotation()})
-			reason = contract.ReasonRestartRequested
+			reason = contract.ReasonRestartRequested // Until Update has restarted it.
 		}
 		d.workloads[i].Restart = &v1alpha1.RestartStatus{Reason: reason, Time: r.previous.Time}
 		conditions = append(conditions, restartCondition(reason))
@@ -120,7 +123,7 @@ func restartCondition(r contract.Reason) condition {
 	return failed(r)
 }
 
-// decide returns the reason for the status of the workload, or ReasonNone if it must be restarted now.
+// decide returns the reason for the status of the workload, or restartNow.
 func (r *restart) decide(now time.Time) contract.Reason {
 	switch {
 	case denied(r.podsErr):
@@ -131,9 +134,11 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	oldRunning, oldTerminating := r.outdatedPods()
 	keys := r.facts.restart.loginKeys
 	switch {
-	case oldRunning && keys.wrongUsername(&r.template.Spec):
+	case oldRunning && keys.hardCodesOtherRole(&r.template.Spec):
+		// The old Pods can still log in. New ones would use the password with the wrong user name.
 		return contract.ReasonRestartWouldBreakLogin
-	case !oldRunning && keys.fixedUsername(&r.template.Spec):
+	case !oldRunning && keys.hardCodesUsername(&r.template.Spec):
+		// No restart is due, but warn that a rotation changes the user name.
 		return contract.ReasonFixedUsername
 	}
 
@@ -141,12 +146,14 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	if oldRunning && !restarted {
 		return r.obstacle(state, now)
 	}
-	// A completed rollout stays completed when a Pod is unavailable later.
+	if !oldTerminating && !restarted {
+		return contract.ReasonNoRestartNeeded
+	}
+	// The workload was restarted, or its last old Pods are terminating. From here on the state of the
+	// rollout decides, not the running Pods. A completed rollout stays so if a Pod is unavailable later.
 	completed := state == rolloutCompleted || r.previous.Reason == contract.ReasonRolloutCompleted
 	switch {
-	case !oldTerminating && !restarted:
-		return contract.ReasonNoRestartNeeded
-	case !oldTerminating && completed:
+	case completed && !oldTerminating:
 		return contract.ReasonRolloutCompleted
 	case state == rolloutFailed:
 		return contract.ReasonRolloutStuck
@@ -154,12 +161,12 @@ func (r *restart) decide(now time.Time) contract.Reason {
 	return contract.ReasonRolloutInProgress
 }
 
-// obstacle returns the first reason why a workload with old values is not restarted now, or ReasonNone.
+// obstacle returns the first reason why a workload with old values is not restarted yet, or restartNow.
 func (r *restart) obstacle(state rollout, now time.Time) contract.Reason {
 	changedAt, lastRestart := r.facts.changedAt.Time, r.previous.Time
 	// There is one restart for each change of the data. Otherwise the provider and a controller that
 	// reverts the restart would replace Pods for ever. A restart within quietPeriod was for earlier data.
-	attempted := lastRestart != nil && lastRestart.Sub(changedAt) >= quietPeriod
+	restartedForThisChange := lastRestart != nil && lastRestart.Sub(changedAt) >= quietPeriod
 	changedRecently := now.Sub(changedAt) < quietPeriod
 	restartedRecently := lastRestart != nil && now.Sub(lastRestart.Time) < restartInterval
 	switch {
@@ -171,12 +178,12 @@ func (r *restart) obstacle(state rollout, now time.Time) contract.Reason {
 		return contract.ReasonRestartNotApproved
 	case state == rolloutReplacing:
 		return contract.ReasonRolloutInProgress
-	case attempted && state == rolloutFailed:
+	case restartedForThisChange && state == rolloutFailed:
 		return contract.ReasonRolloutStuck
-	case attempted:
+	case restartedForThisChange:
 		return contract.ReasonRestartReverted
 	case changedRecently || restartedRecently:
-		return contract.ReasonRestartRequested
+		return contract.ReasonRestartRequested // The restart is due, and follows in a later reconcile.
 	case !r.facts.restart.loginVerified:
 		return contract.ReasonLoginNotVerified
 	case r.previous.Reason != contract.ReasonRestartRequested:
@@ -184,7 +191,7 @@ func (r *restart) obstacle(state rollout, now time.Time) contract.Reason {
 		// of an earlier restart could stay in the status, and be mistaken for the result of this one.
 		return contract.ReasonRestartRequested
 	}
-	return contract.ReasonNone
+	return restartNow
 }
 
 // allowsRecreate reports whether the owner of a Deployment accepts the downtime of a restart.

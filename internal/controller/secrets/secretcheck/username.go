@@ -36,6 +36,8 @@ func loginKeysOf(s *corev1.Secret, logins []login) loginKeys {
 		}
 		username, password := s.Data[l.check.SecretRef.UsernameKey], s.Data[l.check.SecretRef.PasswordKey]
 		secondIsCurrent := string(username) == l.second.Name
+		// With an overlap of 0, rotations replace only the password, so a hard-coded name is safe. But
+		// if an earlier rotation has switched to the second role, the name of the first one is wrong.
 		if l.second.KeepsUsername() && !secondIsCurrent {
 			continue
 		}
@@ -52,21 +54,23 @@ func loginKeysOf(s *corev1.Secret, logins []login) loginKeys {
 	return k
 }
 
-// fixedUsername reports whether any container has a hard-coded user name.
-func (k loginKeys) fixedUsername(pod *corev1.PodSpec) bool {
+// hardCodesUsername reports whether any container has a hard-coded user name. The evidence is that
+// it takes only the password from the Secret.
+func (k loginKeys) hardCodesUsername(pod *corev1.PodSpec) bool {
 	return slices.ContainsFunc(slices.Concat(pod.InitContainers, pod.Containers), func(c corev1.Container) bool { return k.onlyPassword(pod, c) })
 }
 
-// wrongUsername reports whether any container has a hard-coded user name that is not the one in the
-// Secret. A container that does not mention the second role is assumed to use the first one.
-func (k loginKeys) wrongUsername(pod *corev1.PodSpec) bool {
+// hardCodesOtherRole reports whether any container has a hard-coded user name that is not the one in
+// the Secret. A container that does not mention the second role is assumed to use the first one.
+func (k loginKeys) hardCodesOtherRole(pod *corev1.PodSpec) bool {
 	return slices.ContainsFunc(slices.Concat(pod.InitContainers, pod.Containers), func(c corev1.Container) bool {
 		literals := slices.Concat(c.Command, c.Args)
 		for _, e := range c.Env {
 			literals = append(literals, e.Value)
 		}
 		usesSecond := strings.Contains(strings.Join(literals, " "), k.secondRole)
-		return k.onlyPassword(pod, c) && usesSecond != k.secondIsCurrent
+		usesCurrentRole := usesSecond == k.secondIsCurrent
+		return k.onlyPassword(pod, c) && !usesCurrentRole
 	})
 }
 
