@@ -229,6 +229,10 @@ func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx
 		"local_preload_libraries":             "",
 		"lock_timeout":                        milliseconds(lockTimeout),
 	}
+	if p == management {
+		// Each poll runs the same queries of the catalogs. Planning them takes ten times longer than running them.
+		cc.RuntimeParams["plan_cache_mode"] = "force_generic_plan"
+	}
 	if p == management && i.cfg.PlaintextPasswords {
 		cc.RuntimeParams["password_encryption"] = "scram-sha-256"
 	}
