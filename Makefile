@@ -46,7 +46,7 @@ render: ## Validate FILE=manifest.yaml and print all that it becomes, without a 
 	@$(GO) run ./cluster/local/cmd/render $(or $(FILE),examples/tenant/tenant.yaml)
 
 .PHONY: bench
-bench: ## Measure and print one table; ARGS="--scenarios tenants" measures a part, TENANTS="50 300" a real node
+bench: ## Measure and print one table; ARGS="--scenarios servers" measures a part, TENANTS="50 300" Tenants on a real node
 	$(if $(TENANTS),./test/cluster/run,$(GO) run ./test/bench $(ARGS))
 
 .PHONY: faults

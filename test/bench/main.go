@@ -25,8 +25,7 @@ import (
 )
 
 type cli struct {
-	Scenarios []string      `enum:"tenants,databases,servers,contracts" default:"tenants,databases,servers,contracts" help:"Any of: ${enum}."`
-	Tenants   int           `default:"50" help:"Tenants to create at once."`
+	Scenarios []string      `enum:"databases,servers,contracts" default:"databases,servers,contracts" help:"Any of: ${enum}."`
 	Databases int           `default:"1000" help:"PGDatabases to create at once and to measure idle."`
 	Servers   int           `default:"20" help:"TerdutServers to create at once."`
 	Teams     int           `default:"5" help:"Teams of each TerdutServer, with five child resources each."`
@@ -83,7 +82,7 @@ func (b *bench) measure(ctx context.Context, scenario string) error {
 	if err := b.product.Client.Create(ctx, ns); err != nil {
 		return err
 	}
-	scenarios := map[string]func(context.Context, string) error{"tenants": b.tenants, "databases": b.databases, "servers": b.servers, "contracts": b.contracts}
+	scenarios := map[string]func(context.Context, string) error{"databases": b.databases, "servers": b.servers, "contracts": b.contracts}
 	return scenarios[scenario](ctx, ns.Name)
 }
 

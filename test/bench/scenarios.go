@@ -14,15 +14,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
-	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local"
 )
 
-// This file has the four scenarios: tenants, databases, servers and contracts. Each runs in its own
-// namespace, and adds rows to the table of results.
+// This file has the scenarios. Each runs in its own namespace, and adds rows to the table of results.
+// Tenants are measured on a real node instead, see test/cluster.
 
 const (
 	// repetitions is how often a measurement of a single object is repeated.
@@ -36,29 +35,6 @@ const (
 
 func newSecret(ns, name, password string) *corev1.Secret {
 	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, StringData: map[string]string{secretKey: password}}
-}
-
-// tenants creates single Tenants, then many at once, and deletes them.
-func (b *bench) tenants(ctx context.Context, ns string) error {
-	tenant := func(name string, i int) *unstructured.Unstructured {
-		return newObject(terdutv1alpha1.TenantGroupVersionKind, ns, fmt.Sprintf("%s-%d", name, i), map[string]any{
-			"extensions": []any{map[string]any{"name": "pgcrypto"}}, "deletionPolicy": "Delete",
-		})
-	}
-	took, err := median(func(i int) (time.Duration, error) { return b.create(ctx, tenant("single", i)) })
-	if err != nil {
-		return err
-	}
-	b.rowf("1 Tenant created, until it is Ready", "%.1f s (median of %d)", took.Seconds(), repetitions)
-
-	objects := make([]*unstructured.Unstructured, b.Tenants)
-	for i := range objects {
-		objects[i] = tenant("tenant", i)
-	}
-	if err := b.createAll(ctx, objects); err != nil {
-		return err
-	}
-	return b.deleteAll(ctx, ns, terdutv1alpha1.TenantGroupVersionKind, postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind)
 }
 
 // databases creates PGDatabases at once, measures the provider while nothing changes, and deletes
