@@ -48,7 +48,6 @@ func TestTerdutServer(t *testing.T) {
 	}
 	webhook(t, ns, "platform-webhook", endpoint)
 	webhook(t, shop, "shop-webhook", endpoint)
-	printedCommands(t, ns, shop, server)
 
 	st := onServerSide(t, ns, "terdut")
 	ids := teamIDs(st)

@@ -273,19 +273,6 @@ func (p *Product) WaitFor(ctx context.Context, what string, check func(context.C
 	return nil
 }
 
-// ListTeams returns a shell command that lists the teams on an on-call server. It uses kubectl and
-// curl, and the credential in a Secret of the provider's namespace.
-func (p *Product) ListTeams(secret, endpoint string) string {
-	return fmt.Sprintf(`curl -sS -x %s -H "Authorization: Bearer $(kubectl -n %s get secret %s -o go-template='{{.data.token | base64decode}}')" %s/api/teams`,
-		p.Servers.ProxyURL(), local.SystemNamespace, secret, endpoint)
-}
-
-// ShowWebhook returns a shell command that shows the URL in the Secret of an Integration. It uses
-// kubectl.
-func ShowWebhook(namespace, secret string) string {
-	return fmt.Sprintf(`kubectl -n %s get secret %s -o go-template='{{.data.url | base64decode}}{{"\n"}}'`, namespace, secret)
-}
-
 func (p *Product) report(format string, args ...any) {
 	_, _ = fmt.Fprintf(p.options.Plane.Progress, "        "+format+"\n", args...)
 }

@@ -58,12 +58,6 @@ var (
 // An object is an applied example.
 type object struct{ unstructured.Unstructured }
 
-// status returns a field of the status, or "".
-func (o *object) status(fields ...string) string {
-	s, _, _ := unstructured.NestedString(o.Object, append([]string{"status"}, fields...)...)
-	return s
-}
-
 // condition returns a condition. Its status is Unknown if the object does not have it.
 func (o *object) condition(name string) xpv2.Condition {
 	status := xpv2.ConditionedStatus{}
@@ -75,7 +69,7 @@ func (o *object) condition(name string) xpv2.Condition {
 const quietPeriod = time.Minute
 
 // follow prints each step that an example reaches, until it is Ready with its current spec.
-func follow(ctx context.Context, p *product.Product, e example, timeout time.Duration) (*object, error) {
+func follow(ctx context.Context, p *product.Product, e example, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	start, shown := time.Now(), map[string]bool{}
@@ -88,7 +82,7 @@ func follow(ctx context.Context, p *product.Product, e example, timeout time.Dur
 	o := &object{}
 	o.SetGroupVersionKind(e.gvk)
 
-	err := p.WaitFor(ctx, "the "+e.gvk.Kind+" to become Ready", func(ctx context.Context) error {
+	return p.WaitFor(ctx, "the "+e.gvk.Kind+" to become Ready", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, types.NamespacedName{Namespace: e.namespace, Name: e.name}, o); err != nil {
 			return fmt.Errorf("cannot get %s: %w", e.gvk.Kind, err)
 		}
@@ -106,5 +100,4 @@ func follow(ctx context.Context, p *product.Product, e example, timeout time.Dur
 		show("Ready")
 		return nil
 	})
-	return o, err
 }

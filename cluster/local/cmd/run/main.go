@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -15,7 +14,6 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/go-logr/logr"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
@@ -77,8 +75,7 @@ func (c *cli) run(ctx context.Context) error {
 
 // demonstrate applies the examples and prints what the user can do with them.
 func (c *cli) demonstrate(ctx context.Context, p *product.Product, start time.Time) error {
-	ready, err := c.applyExamples(ctx, p)
-	if err != nil {
+	if err := c.applyExamples(ctx, p); err != nil {
 		return err
 	}
 	took := time.Since(start)
@@ -88,12 +85,12 @@ func (c *cli) demonstrate(ctx context.Context, p *product.Product, start time.Ti
 	if err != nil {
 		return err
 	}
-	return printSummary(ctx, p, ready, bin, took)
+	printSummary(p, bin, took)
+	return nil
 }
 
-// applyExamples applies the examples in order and returns the last object of each kind.
-func (c *cli) applyExamples(ctx context.Context, p *product.Product) (map[string]*object, error) {
-	ready := map[string]*object{}
+// applyExamples applies the examples in order, and waits until they are Ready.
+func (c *cli) applyExamples(ctx context.Context, p *product.Product) error {
 	for _, step := range []struct {
 		files []string
 		wait  []example
@@ -111,43 +108,26 @@ func (c *cli) applyExamples(ctx context.Context, p *product.Product) (map[string
 		fmt.Printf("\nApplying examples/%s.\n", filepath.Dir(step.files[0]))
 		for _, f := range step.files {
 			if err := p.ApplyFile(ctx, filepath.Join("examples", f)); err != nil {
-				return nil, err
+				return err
 			}
 		}
 		for _, e := range step.wait {
-			o, err := follow(ctx, p, e, c.Timeout)
-			if err != nil {
-				return nil, err
+			if err := follow(ctx, p, e, c.Timeout); err != nil {
+				return err
 			}
-			ready[e.gvk.Kind] = o
 		}
 	}
-	return ready, nil
+	return nil
 }
 
 // printSummary prints commands to try.
-func printSummary(ctx context.Context, p *product.Product, ready map[string]*object, bin string, took time.Duration) error {
-	server := ready[terdutServer.gvk.Kind]
-	// The status can follow a moment after its conditions.
-	if err := p.WaitFor(ctx, "the status of the TerdutServer", func(ctx context.Context) error {
-		if server.status("credentialsSecretRef", "name") != "" {
-			return nil
-		}
-		return errors.Join(errors.New("it has no credentialsSecretRef"), p.Client.Get(ctx, client.ObjectKeyFromObject(server), server))
-	}); err != nil {
-		return err
-	}
+func printSummary(p *product.Product, bin string, took time.Duration) {
 	values := map[string]string{
 		"seconds": fmt.Sprintf("%.0f", took.Seconds()), "kubeconfig": p.Plane.Kubeconfig, "bin": bin, "path": "$PATH", "logs": p.Plane.Logs,
 		"tenantNamespace": tenant.namespace, "tenant": tenant.name,
 		"serverNamespace": terdutServer.namespace, "server": terdutServer.name, "contractNamespace": secretContract.namespace,
-
-		"listTeams":           p.ListTeams(server.status("credentialsSecretRef", "name"), server.status("endpoint")),
-		"showPlatformWebhook": product.ShowWebhook(terdutServer.namespace, "platform-webhook"),
-		"showShopWebhook":     product.ShowWebhook(terdutTeam.namespace, "shop-webhook"),
 	}
 	fmt.Print(os.Expand(summary, func(name string) string { return values[name] }))
-	return ctx.Err()
 }
 
 // summary is the text of printSummary, which replaces each ${name}.
@@ -165,13 +145,6 @@ Log in to the database with the Secret of the application (this needs psql):
 
 One of the three contracts is violated on purpose. Find out why:
   kubectl terdut explain -n ${contractNamespace}
-
-List the teams on the on-call server, through the proxy (this does not print the provider's key):
-  ${listTeams}
-
-Show the webhook URLs for the alerts of each team:
-  ${showPlatformWebhook}
-  ${showShopWebhook}
 
 Give the database of the on-call server a new password, and watch the server restart for it:
   kubectl terdut rotate -n ${serverNamespace} ${server}
