@@ -167,7 +167,7 @@ spec:
                       passwordFrom:
                         description: |-
                           PasswordFrom selects a key of a Secret of this namespace with the role's current password, for
-                          applications with a fixed user name. It is used once, after a login with it has succeeded.
+                          applications with a fixed user name. The provider tests it, and a Tenant then copies it once.
                         properties:
                           key:
                             description: Key in the Secret's data.
@@ -324,8 +324,9 @@ spec:
                         properties:
                           leakedAt:
                             description: |-
-                              LeakedAt revokes both roles, if it is later than the last value. The next password counts only
-                              with the same time: in rotation.leakedAt of its BaoSecret, or in the key leakedAt of its Secret.
+                              LeakedAt reports a leak: a later time than before makes the provider revoke both roles. It then
+                              applies a new password only if its source has this same time: in rotation.leakedAt of the
+                              BaoSecret, or in the key leakedAt of the Secret.
                             format: date-time
                             type: string
                           name:
@@ -377,8 +378,9 @@ spec:
                       rule: '!has(self.secondLogin) || self.secondLogin.name != self.name'
                   restrictNames:
                     description: |-
-                      RestrictNames allows only new names of the database and its roles that no other namespace can
-                      have, such as shop_orders in namespace shop. Set it in compositions whose users choose the names.
+                      RestrictNames requires that a new database or owner role has the default name of a Tenant, or
+                      begins with the namespace and an underscore, such as shop_orders. Existing ones are exempt. Set
+                      it in compositions whose users choose the names.
                     type: boolean
                   schemas:
                     description: |-
@@ -622,7 +624,9 @@ spec:
                         - name
                         type: object
                       username:
-                        description: Username that the credential must have.
+                        description: |-
+                          Username for the credential: the second login, or the owner role if there is no second login
+                          or import.passwordFrom is set.
                         type: string
                     required:
                     - username
@@ -657,8 +661,9 @@ spec:
                       credential still works.
                     properties:
                       keptUntil:
-                        description: KeptUntil is set for the default overlap. After
-                          this time, the login ends when it is unused.
+                        description: |-
+                          KeptUntil is the end of minOverlap. After this time, the login ends once it is unused. It is
+                          set only when secondLogin.overlap is not.
                         format: date-time
                         type: string
                       lastUsedTime:
@@ -670,8 +675,9 @@ spec:
                         description: Name of the role.
                         type: string
                       overdue:
-                        description: Overdue is true if the login is in use after
-                          half of the overlap, or of its minimum.
+                        description: |-
+                          Overdue is true if the login is still in use after half of secondLogin.overlap. When that is
+                          not set, half of minOverlap applies.
                         type: boolean
                       podsChecked:
                         description: |-

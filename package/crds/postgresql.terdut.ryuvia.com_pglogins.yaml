@@ -220,8 +220,9 @@ spec:
                     properties:
                       leakedAt:
                         description: |-
-                          LeakedAt revokes both roles, if it is later than the last value. The next password counts only
-                          with the same time: in rotation.leakedAt of its BaoSecret, or in the key leakedAt of its Secret.
+                          LeakedAt reports a leak: a later time than before makes the provider revoke both roles. It then
+                          applies a new password only if its source has this same time: in rotation.leakedAt of the
+                          BaoSecret, or in the key leakedAt of the Secret.
                         format: date-time
                         type: string
                       name:
@@ -395,8 +396,9 @@ spec:
                       credential still works.
                     properties:
                       keptUntil:
-                        description: KeptUntil is set for the default overlap. After
-                          this time, the login ends when it is unused.
+                        description: |-
+                          KeptUntil is the end of minOverlap. After this time, the login ends once it is unused. It is
+                          set only when secondLogin.overlap is not.
                         format: date-time
                         type: string
                       lastUsedTime:
@@ -408,8 +410,9 @@ spec:
                         description: Name of the role.
                         type: string
                       overdue:
-                        description: Overdue is true if the login is in use after
-                          half of the overlap, or of its minimum.
+                        description: |-
+                          Overdue is true if the login is still in use after half of secondLogin.overlap. When that is
+                          not set, half of minOverlap applies.
                         type: boolean
                       podsChecked:
                         description: |-

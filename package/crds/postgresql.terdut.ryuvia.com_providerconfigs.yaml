@@ -65,8 +65,15 @@ spec:
               adoptions:
                 description: Adoptions allow PGDatabases to take over existing databases.
                 items:
-                  description: An Adoption is an administrator's permission to take
-                    over existing databases and their roles.
+                  description: |-
+                    An Adoption is an administrator's permission to take over existing databases and their roles.
+
+                    For one database, it names the recorded owner (a UID, or Unregistered) and the new owner:
+                    {database: orders, from: Unregistered, to: shop/orders}. For all databases, it has only from:
+                      - Retained: a new object gets what a deleted object with the same name left behind.
+                      - ControlPlane/UID: an object replaces the one with the same name in that previous cluster.
+                      - Original/TIME: this cluster, restored from a backup, replaces the one last active at TIME.
+                      - Server/ID: the provider accepts this upgrade or restore of the server.
                   properties:
                     database:
                       default: '*'
@@ -98,11 +105,13 @@ spec:
                   - from
                   type: object
                   x-kubernetes-validations:
+                  - message: set both database and to, or neither
+                    rule: has(self.to) == (self.database != '*')
                   - message: set database, from and to, or only from with Retained,
                       ControlPlane/UID, Original/TIME or Server/ID
-                    rule: 'self.from.matches(''^(Retained|(ControlPlane|Server)/.+|Original/[0-9-]{10}T[0-9:]{8}Z)$'')
-                      ? self.database == ''*'' && !has(self.to) && !has(self.recreate)
-                      : self.database != ''*'' && has(self.to)'
+                    rule: has(self.to) != self.from.matches('^(Retained|(ControlPlane|Server)/.+|Original/[0-9-]{10}T[0-9:]{8}Z)$')
+                  - message: recreate requires database and to
+                    rule: has(self.to) || !has(self.recreate)
                 maxItems: 256
                 type: array
                 x-kubernetes-list-map-keys:
@@ -294,12 +303,13 @@ spec:
                 properties:
                   maxOverlap:
                     default: 168h
-                    description: MaxOverlap is how long it works while it is in use.
+                    description: MaxOverlap is when the previous login ends, even
+                      if it is still in use.
                     type: string
                   minOverlap:
                     default: 24h
-                    description: MinOverlap is how long it works in any case. After
-                      that, it ends when it is unused.
+                    description: MinOverlap is how long the previous login always
+                      works. After that, it ends once it is unused.
                     type: string
                 type: object
                 x-kubernetes-validations:

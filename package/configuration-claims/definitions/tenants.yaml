@@ -193,7 +193,7 @@ spec:
                   passwordFrom:
                     description: |-
                       PasswordFrom selects a key of a Secret of this namespace with the role's current password, for
-                      applications with a fixed user name. It is used once, after a login with it has succeeded.
+                      applications with a fixed user name. The provider tests it, and a Tenant then copies it once.
                     properties:
                       key:
                         description: Key in the Secret's data.
@@ -656,8 +656,9 @@ spec:
                       while it works.
                     properties:
                       keptUntil:
-                        description: KeptUntil is set for the default overlap. After
-                          this time, the login ends when it is unused.
+                        description: |-
+                          KeptUntil is the end of minOverlap. After this time, the login ends once it is unused. It is
+                          set only when secondLogin.overlap is not.
                         format: date-time
                         type: string
                       lastUsedTime:
@@ -669,8 +670,9 @@ spec:
                         description: Name of the role.
                         type: string
                       overdue:
-                        description: Overdue is true if the login is in use after
-                          half of the overlap, or of its minimum.
+                        description: |-
+                          Overdue is true if the login is still in use after half of secondLogin.overlap. When that is
+                          not set, half of minOverlap applies.
                         type: boolean
                       podsChecked:
                         description: |-
@@ -777,8 +779,9 @@ spec:
                             while it works.
                           properties:
                             keptUntil:
-                              description: KeptUntil is set for the default overlap.
-                                After this time, the login ends when it is unused.
+                              description: |-
+                                KeptUntil is the end of minOverlap. After this time, the login ends once it is unused. It is
+                                set only when secondLogin.overlap is not.
                               format: date-time
                               type: string
                             lastUsedTime:
@@ -790,8 +793,9 @@ spec:
                               description: Name of the role.
                               type: string
                             overdue:
-                              description: Overdue is true if the login is in use
-                                after half of the overlap, or of its minimum.
+                              description: |-
+                                Overdue is true if the login is still in use after half of secondLogin.overlap. When that is
+                                not set, half of minOverlap applies.
                               type: boolean
                             podsChecked:
                               description: |-
