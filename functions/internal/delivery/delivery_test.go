@@ -174,7 +174,7 @@ func TestSame(t *testing.T) {
 		"NotApplied":    {desired: map[string]string{"A": "1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := cmp.Equal(with(tc.desired), ownedFields(with(tc.observed), with(tc.desired))); got != tc.want {
+			if got := cmp.Equal(with(tc.desired), withoutAdditions(with(tc.observed), with(tc.desired))); got != tc.want {
 				t.Errorf("up to date: want %t, got %t", tc.want, got)
 			}
 		})

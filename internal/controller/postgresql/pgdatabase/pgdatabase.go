@@ -78,18 +78,23 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.PGDatabase) (manag
 	if err != nil {
 		return nil, err
 	}
-	ca, err := c.Postgres.CABundle(ctx, cfg)
-	if err != nil { // Applications keep the current bundle while its Secret cannot be read.
-		ca = mg.Status.AtProvider.Consumer.CABundle
-	}
 	logins := group.LoginChecker{Kube: c.Kube, Live: c.Live, ControlPlane: c.ControlPlane}
 	return &external{
-		Client: c.NewClient(cfg, instance, role.NamesOf(mg)), instance: instance, consumer: cfg.Consumer(ca), usage: c.meter.Report(mg),
+		Client: c.NewClient(cfg, instance, role.NamesOf(mg)), instance: instance, consumer: c.consumerOf(ctx, mg, cfg), usage: c.meter.Report(mg),
 		disableUnlisted: func(ctx context.Context) error {
 			_, err := logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool { return db.UID == mg.UID })
 			return err
 		},
 	}, nil
+}
+
+// consumerOf returns the address for applications.
+func (c *connector) consumerOf(ctx context.Context, mg *v1alpha1.PGDatabase, cfg *connect.PostgresConfig) v1alpha1.ConsumerObservation {
+	ca, err := c.Postgres.CABundle(ctx, cfg)
+	if err != nil { // Applications keep the current bundle while its Secret cannot be read.
+		ca = mg.Status.AtProvider.Consumer.CABundle
+	}
+	return cfg.Consumer(ca)
 }
 
 // A server is the subset of *postgresql.Instance that this package uses.
