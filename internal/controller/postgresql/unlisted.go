@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -49,7 +50,7 @@ func (c LoginChecker) DisableUnlisted(
 	}
 	selected := map[string]*v1alpha1.PGDatabase{} // By UID.
 	for n := range databases.Items {
-		if db := &databases.Items[n]; isActive(db) && selects(db) {
+		if db := &databases.Items[n]; isActive(db) && allowsUpdates(db) && selects(db) {
 			selected[string(db.UID)] = db
 		}
 	}
@@ -108,6 +109,11 @@ func (c LoginChecker) isUnlisted(ctx context.Context, l postgresql.RegisteredLog
 }
 
 func isActive(o metav1.Object) bool { return !meta.WasDeleted(o) && !meta.IsPaused(o) }
+
+func allowsUpdates(db *v1alpha1.PGDatabase) bool {
+	const policiesEnabled = true
+	return managed.NewManagementPoliciesResolver(policiesEnabled, db.GetManagementPolicies()).ShouldUpdate()
+}
 
 // disable revokes each role of a login, and returns the entries for the status.
 func disable(ctx context.Context, i *postgresql.Instance, l postgresql.RegisteredLogin) (entries []v1alpha1.UnlistedLogin, failed error) {

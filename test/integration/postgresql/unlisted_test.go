@@ -82,6 +82,12 @@ func TestUnlistedLoginIsDisabled(t *testing.T) {
 	change(t, r.cluster, tenant, func(o *composites.Tenant) { o.Spec.Logins = []composites.TenantLogin{{Name: "login"}} })
 	check("the Tenant lists it", false)
 	change(t, r.cluster, tenant, func(o *composites.Tenant) { o.Spec.Logins = nil })
+	allow := func(actions ...xpv2.ManagementAction) {
+		change(t, r.cluster, r.db, func(db *v1alpha1.PGDatabase) { db.Spec.ManagementPolicies = actions })
+	}
+	allow(xpv2.ManagementActionObserve, xpv2.ManagementActionDelete)
+	check("the management policies forbid updates", false)
+	allow(xpv2.ManagementActionAll)
 	check("a restore has brought it back", true)
 
 	register("owner_uid = 'earlier', state = 'retained'", l.Name)

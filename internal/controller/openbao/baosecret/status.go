@@ -58,7 +58,6 @@ func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecret
 	if v, ok := secret.metadata.Current(); ok {
 		o.CreatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 	}
-	// The tag for a new KV secret is written before its first version, so the version may be missing.
 	// A new KV secret gets the tag before its first version, so that version may not exist yet.
 	if last, ok := rotationOf(secret.metadata, tagRotated); ok && secret.version() >= last.Version {
 		o.RotationTrigger, o.RotationScheduledTime, o.RotationLeakedAt = last.Trigger, last.ScheduledTime, last.LeakedAt

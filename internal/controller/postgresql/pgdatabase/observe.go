@@ -52,14 +52,17 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 }
 
 // disableUnlistedBeforeReady ends the logins that the Tenant does not list, if the plan makes the database
-// Ready. A failure only withholds Ready, so the next Observe tries again and rotations continue.
+// Ready. A failure only changes conditions, so that it does not delay a leak or a requested rotation.
 func (e *external) disableUnlistedBeforeReady(ctx context.Context, mg *v1alpha1.PGDatabase, plan *role.Plan) {
 	ready := slices.IndexFunc(plan.Conditions, xpv2.Available().Equal)
 	if ready < 0 || role.IsTrue(mg, xpv2.TypeReady) {
 		return
 	}
 	if err := e.disableUnlisted(ctx); err != nil {
-		plan.Conditions[ready] = setup.NotReady(v1alpha1.ReasonPending, "a login that the Tenant does not list may still work: "+err.Error())
+		failure := role.Failed(v1alpha1.TypeRoleReady, group.ReasonOf(err), "a login that the Tenant does not list may still work: "+err.Error())
+		plan.Conditions[ready] = setup.NotReady(failure.Reason, failure.Message)
+		plan.Conditions = slices.DeleteFunc(plan.Conditions, func(c xpv2.Condition) bool { return c.Type == failure.Type })
+		plan.Warnings = append(plan.Warnings, failure)
 	}
 }
 

@@ -32,10 +32,13 @@ func TestReadyWaitsForUnlistedLogins(t *testing.T) {
 	}
 	s.facts.RoleRow.CredentialVersion = s.changes.Proven
 	observe()
-	if ready := db.GetCondition(xpv2.TypeReady); role.IsTrue(db, xpv2.TypeReady) || !strings.Contains(ready.Message, failure.Error()) {
-		t.Errorf("Ready = %+v, want the failure", ready)
+	// A Tenant shows the message of RoleReady.
+	for _, ct := range []xpv2.ConditionType{xpv2.TypeReady, v1alpha1.TypeRoleReady} {
+		if c := db.GetCondition(ct); role.IsTrue(db, ct) || c.Reason == v1alpha1.ReasonPending || !strings.Contains(c.Message, failure.Error()) {
+			t.Errorf("%s = %+v, want the failure", ct, c)
+		}
 	}
-	if !s.changes.PasswordSet || !role.IsTrue(db, v1alpha1.TypeRoleReady) {
+	if !s.changes.PasswordSet {
 		t.Errorf("the password was not applied: %+v", s.changes)
 	}
 
