@@ -95,7 +95,7 @@ type WorkloadStatus struct {
 	// FindingCount is the number of all findings.
 	// +optional
 	FindingCount int32 `json:"findingCount,omitempty"`
-	// Uses of the Secret in the Pod template, including init and ephemeral containers. Only the
+	// Uses of the Secret in the Pod template, including init containers. Only the
 	// first 8 are listed, those with reasons first.
 	// +optional
 	Uses []WorkloadUse `json:"uses,omitempty"`

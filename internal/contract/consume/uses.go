@@ -43,11 +43,6 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 
 	containers := newContainers("containers", pod.Containers, pod.Volumes)
 	containers = append(containers, newContainers("initContainers", pod.InitContainers, pod.Volumes)...)
-	for i, c := range pod.EphemeralContainers {
-		containers = append(containers, &container{
-			Container: corev1.Container(c.EphemeralContainerCommon), path: elementPath("ephemeralContainers", i, c.Name), volumes: pod.Volumes,
-		})
-	}
 	for _, c := range containers {
 		u.addVariables(c)
 		u.addSubPaths(c)

@@ -129,11 +129,6 @@ func TestAllSecretUses(t *testing.T) {
 			want: []Use{use("initContainers[i].env[PW]", FormEnv, true)},
 		},
 		"init container without a reference": {pod: corev1.PodSpec{InitContainers: []corev1.Container{{Name: "i"}}}, want: none},
-		"ephemeral container": {
-			pod: corev1.PodSpec{EphemeralContainers: []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "e",
-				EnvFrom: []corev1.EnvFromSource{allOf(secret, "", nil)}}}}}, want: []Use{use("ephemeralContainers[e].envFrom[0]", FormEnvFrom, true)},
-		},
-		"ephemeral container without a reference": {pod: corev1.PodSpec{EphemeralContainers: []corev1.EphemeralContainer{{}}}, want: none},
 	}
 	rules := []contract.Rule{{Name: "password"}, {Name: "port", Required: ptr(false)}}
 	for name, tc := range cases {

@@ -732,7 +732,7 @@ spec:
                       type: integer
                     uses:
                       description: |-
-                        Uses of the Secret in the Pod template, including init and ephemeral containers. Only the
+                        Uses of the Secret in the Pod template, including init containers. Only the
                         first 8 are listed, those with reasons first.
                       items:
                         description: A WorkloadUse is a field of a Pod template that

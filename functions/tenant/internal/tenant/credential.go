@@ -51,20 +51,20 @@ type credential struct {
 	tenant *tenant
 	// imported is the credential that an import needs. It is zero afterwards.
 	imported postgresqlv1alpha1.ImportObservation
-	// firstRole is the role that alternates with its second login.
+	// firstRole is the role of the first password. Rotations alternate between it and a second role.
 	firstRole string
 	// request is the rotation in the spec of the Tenant.
 	request v1alpha1.TenantRotation
 	// observed is from the status of the PGDatabase or PGLogin.
 	observed postgresqlv1alpha1.CredentialObservation
-
-	// waitMessage says why a requested rotation has not started.
-	waitMessage string
-	// Desired user name and rotation.
-	username string
-	rotation openbaov1alpha1.Rotation
 	// verifiedVersion is the version of the KV secret with which the provider last logged in.
 	verifiedVersion commonv1alpha1.KVVersion
+
+	// Results of planRotation, which must run before store: the desired user name and rotation, and
+	// why a requested rotation has not started.
+	username    string
+	rotation    openbaov1alpha1.Rotation
+	waitMessage string
 }
 
 func (t *tenant) newCredential(suffix, path, secret string) *credential {
@@ -130,28 +130,29 @@ func (c *credential) value(key string) string {
 	return ""
 }
 
-// loginIsCurrent reports whether the last successful login was with the current password. The
-// conditions cannot tell, because a rotation does not change the generation of the PGDatabase.
+// loginIsCurrent reports whether the last successful login was with the current password, or no
+// password exists yet. The conditions cannot tell: a rotation does not change the PGDatabase's generation.
 func (c *credential) loginIsCurrent() bool {
 	return !c.BaoSecret.Exists || c.verifiedVersion.Version > 0 && c.verifiedVersion.Equal(c.KV().KVVersion)
 }
 
-// deliver composes the ExternalSecret. A Secret gets a new password only after the provider has
-// logged in with that password.
+// deliver composes the ExternalSecret.
 func (c *credential) deliver() {
 	c.ComposeExternalSecret(c.tenant.access.storeRef, c.versionToDeliver(), c.tenant.secretTemplate())
 }
 
+// versionToDeliver returns the version of the KV secret for the Secret. A new password replaces the
+// previous one only after the provider has logged in with it.
 func (c *credential) versionToDeliver() commonv1alpha1.KVVersion {
 	switch {
 	case c.loginIsCurrent():
 		return c.KV().KVVersion
 	case c.PinnedVersion() != "":
-		return commonv1alpha1.KVVersion{} // The Secret keeps its version.
+		return commonv1alpha1.KVVersion{} // With the zero value, the Secret keeps its version.
 	case c.verifiedVersion.Version > 0:
 		return c.verifiedVersion // The ExternalSecret was deleted during a rotation.
 	}
-	return c.KV().KVVersion // No version is verified yet.
+	return c.KV().KVVersion // The first delivery: there is no previous password to protect.
 }
 
 func (c *credential) passwordSource() postgresqlv1alpha1.PasswordSource {

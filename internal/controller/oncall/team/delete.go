@@ -36,14 +36,14 @@ func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error 
 		if err != nil {
 			return err
 		}
-		e.server = fallback
+		e.server = fallback // It is nil if that key is gone, too.
 	}
 	hasKey := e.server != nil
 	err := e.configErr // Without a key, this is why the deletion fails.
 	if hasKey {
 		err = e.deleteFromServer(ctx, mg)
 	}
-	if !unreachable(err) {
+	if err == nil || !cannotUseServer(err) {
 		e.outages.Reset(e.cred.Endpoint)
 		return err
 	}
@@ -54,9 +54,9 @@ func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error 
 	return err
 }
 
-// unreachable reports whether the provider cannot use the server: it does not respond, does not
-// accept the key, or the provider config is not usable.
-func unreachable(err error) bool {
+// cannotUseServer reports whether the server does not respond or refuses the key, or whether the
+// provider config is not usable.
+func cannotUseServer(err error) bool {
 	keyRefused := terdut.IsUnauthorized(err) || terdut.IsForbidden(err)
 	r := connect.ReasonOf(err, "")
 	configUnusable := r == v1alpha1.ReasonServerNotFound || r == v1alpha1.ReasonConfigNotReady || r == v1alpha1.ReasonServerChanged
@@ -69,7 +69,7 @@ func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) erro
 	if serverWasReset(e.cred, e.server) {
 		return nil // The team is gone, and its id may belong to another team now.
 	}
-	team, err := e.findTeamToDelete(ctx, mg)
+	team, err := e.findTeamToDelete(ctx, mg) // This also fills e.facts.
 	if err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGLogin) (managed.E
 		return observeError(mg, err)
 	case e.revocation != nil: // Update ends the access.
 		return managed.ExternalObservation{ResourceExists: true, Diff: "access"}, nil
-	case removed(mg): // The spec of the composite no longer lists it. This reason lets the composite delete the object.
+	case removed(mg): // Its Tenant has removed the login, and deletes this object when Ready has the reason Deleting.
 		setup.Mark(mg, xpv2.Deleting())
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	case expired(mg, server.Time) && !hasAccess(server):
@@ -93,7 +93,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fac
 			return err
 		}
 	}
-	// This fails if the composite no longer lists the object. An update must not enable such a login again.
+	// This fails for an orphan, which is missing in its composite's resourceRefs. It must not be enabled again.
 	if _, err := owner.Composite(ctx, e.Live, mg, v1alpha1.PGLoginGroupVersionKind); err != nil {
 		return err
 	}
@@ -113,6 +113,7 @@ func (e *external) checkDatabase(mg *v1alpha1.PGLogin, f *postgresql.Facts) erro
 	// adopted database can still have another owner role, whose privileges a login must not get.
 	exists := e.database != nil && !meta.WasDeleted(e.database) && f.Database != nil
 	registered := exists && e.Holds(e.database, f.DatabaseRow) && f.DatabaseRow.State == postgresql.StateCreated
+	// With the row's own owner, Check fails only if the database or the server is not the registered one.
 	sameDatabase := registered && f.Check(postgresql.KindDatabase, postgresql.Reservation{Owner: f.DatabaseRow.Owner}) == nil
 	if !sameDatabase || f.Database.Owner != role.NamesOf(e.database).Role {
 		return role.Errorf(v1alpha1.ReasonDatabaseNotReady, "PGDatabase %q does not exist, or its database is not ready", name)

@@ -18,8 +18,8 @@ import (
 // and then those of Delete. An object only drops or retains what it holds: rows in the ownership registry
 // that contain its UID.
 
-// Update calls act and observes the result, so that Ready is correct without another reconcile. That
-// Observe can find a new credential delivered, so the previous one needs its deadline: then both run again.
+// Update calls act and observes the result, so that Ready is correct without another reconcile. If the
+// previous login must end now (mustEndAccess), because the new one was just delivered, both run once more.
 func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalClient[T], act func() error, mustEndAccess func() bool) error {
 	actAndObserve := func() error {
 		if err := act(); err != nil {
@@ -38,8 +38,7 @@ func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalCl
 }
 
 // RevokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
-// could set the previous password again. It gets LOGIN back together with the new password. A role
-// without LOGIN is revoked again: an interrupted attempt can have left a session that is still starting.
+// could set the previous password again. It gets LOGIN back together with the new password.
 func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) error {
 	r, server := f.Role(f.Credential.Login)
 	registered := server.Role != nil && server.RoleRow != nil
@@ -53,7 +52,8 @@ func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) 
 	}
 	// A new version can have the same password. Other login errors are drift that later steps repair.
 	switch err := c.Server.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database); {
-	case errors.Is(err, postgresql.ErrPasswordRejected): // Also for a revoked role, whose password has expired.
+	case errors.Is(err, postgresql.ErrPasswordRejected):
+		// This includes a role that an interrupted attempt has revoked. It can have a late session.
 		return c.Server.Revoke(ctx, r)
 	case errors.Is(err, postgresql.ErrUnreachable), errors.Is(err, postgresql.ErrTooManyConnections):
 		return err
@@ -61,8 +61,8 @@ func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) 
 	return nil
 }
 
-// InitialPassword returns the password for a new role, and for one that can log in again, because its
-// earlier password must not work. Other roles keep their password until the server rejects it.
+// InitialPassword returns the password for a new role, and for a revoked or expiring role that gets its
+// access back, because its earlier password must not work. For other roles it returns "", which keeps theirs.
 func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error) {
 	_, server := f.Role(name)
 	if server.Role == nil {
@@ -151,8 +151,9 @@ func (c *Client) MustDrop(ctx context.Context, mg setup.Object,
 	if !Retains(mg) {
 		return r != nil, err
 	}
+	// The external resource stays in any case, so no error may block the deletion of the object.
 	if r != nil {
-		_ = retain(ctx, *r) // Best effort: the external resource stays in any case.
+		_ = retain(ctx, *r)
 	}
 	return false, nil
 }
