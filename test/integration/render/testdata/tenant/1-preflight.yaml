@@ -23,6 +23,33 @@ status:
     message: The credential is stored after the preflight checks of the PGDatabase.
     reason: Waiting
     status: "False"
+    type: CredentialReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The role, the database and the extensions are created after the credential
+      is stored.
+    reason: Waiting
+    status: "False"
+    type: DatabaseReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: Access to the KV secret is being set up.
+    reason: Waiting
+    status: "False"
+    type: AccessReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The Secret is delivered after the database, the credential and the access
+      are ready.
+    reason: Waiting
+    status: "False"
+    type: SecretProjected
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The login is verified after the database is ready and the Secret is delivered.
+    reason: Waiting
+    status: "False"
+    type: LoginVerified
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The credential is stored after the preflight checks of the PGDatabase.
+    reason: Waiting
+    status: "False"
     type: Available
   - lastTransitionTime: "2024-01-01T00:00:00Z"
     reason: ReconcileSuccess

@@ -23,6 +23,27 @@ status:
     status: "True"
     type: Responsive
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: CredentialReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: DatabaseReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: AccessReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: SecretProjected
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: Secret orders-db does not exist yet.
+    reason: SecretNotReady
+    status: "False"
+    type: LoginVerified
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     message: Secret orders-db does not exist yet.
     reason: SecretNotReady
     status: "False"

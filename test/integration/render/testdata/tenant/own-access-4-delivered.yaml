@@ -35,6 +35,29 @@ status:
     status: "True"
     type: Responsive
   - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: CredentialReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: DatabaseReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    reason: Available
+    status: "True"
+    type: AccessReady
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The Secret is delivered after the database, the credential and the access
+      are ready.
+    reason: Waiting
+    status: "False"
+    type: SecretProjected
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
+    message: The login is verified after the database is ready and the Secret is delivered.
+    reason: Waiting
+    status: "False"
+    type: LoginVerified
+  - lastTransitionTime: "2024-01-01T00:00:00Z"
     message: The Secret is delivered after the database, the credential and the access
       are ready.
     reason: Waiting
