@@ -51,7 +51,8 @@ func TestTTL(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if got := (&Composition{Ready: tc.ready, statusPostponed: tc.postponed, MaxTTL: tc.limit}).ttl(Input{Composite: xr, Observed: observed}, now); got != tc.want {
+			c := &Composition{Ready: tc.ready, statusPostponed: tc.postponed, MaxTTL: tc.limit}
+			if got := c.ttl(Input{Composite: xr, Observed: observed}, now); got != tc.want {
 				t.Errorf("\n%s\nwant %s, got %s", tc.reason, tc.want, got)
 			}
 		})

@@ -32,7 +32,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		return e.observeDeleted(ctx, mg)
 	}
 	if e.renameErr != nil {
-		return e.waitForUser(mg, e.renameErr), nil
+		return e.waitForUser(mg, e.renameErr), nil //nolint:nilerr // The condition reports it.
 	}
 	o, err := e.observe(ctx, mg)
 	switch {

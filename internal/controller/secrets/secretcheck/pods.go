@@ -27,7 +27,7 @@ const (
 // example those of a Job.
 func (e *external) listPods(ctx context.Context, w workload) ([]corev1.Pod, error) {
 	if w.err != nil || w.selector == nil {
-		return nil, nil
+		return nil, nil //nolint:nilerr // The status of the workload reports it.
 	}
 	selector, err := metav1.LabelSelectorAsSelector(w.selector)
 	if err != nil {
