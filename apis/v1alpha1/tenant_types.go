@@ -89,7 +89,8 @@ type TenantRotation struct {
 	LeakedAt *metav1.Time `json:"leakedAt,omitempty"`
 	// Overlap is how long the previous credential and its sessions work after the Secret has the new
 	// one. A change can only shorten an overlap that has begun. With 0s, the user name stays the same.
-	// Default: 24h, and then until it is unused, at most 7 days. An administrator can change both.
+	// A value is a hard deadline. Without one, the overlap ends when the previous credential is unused,
+	// after 24 hours at the earliest and 7 days at the latest. An administrator can change these limits.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="overlap must not be negative"
 	Overlap *metav1.Duration `json:"overlap,omitempty"`
@@ -213,8 +214,8 @@ type TenantSpec struct {
 	// +optional
 	Access *TenantAccess `json:"access,omitempty"`
 	// SecretStoreRef names a SecretStore or ClusterSecretStore of External Secrets for the same
-	// OpenBao server. If you set another store than the default one, External Secrets reads the
-	// credential through that store. The default store is only used for shared access.
+	// OpenBao server. It is only used for shared access. If access is not set, another store than the
+	// default one selects shared access.
 	// +optional
 	// +kubebuilder:default={kind: "ClusterSecretStore", name: "openbao"}
 	SecretStoreRef SecretStoreReference `json:"secretStoreRef,omitempty"`
@@ -295,7 +296,8 @@ type TenantSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="secretName is immutable"
 	SecretName *string `json:"secretName,omitempty"`
 	// Import has the options for a database that already exists. An administrator must allow the
-	// import. Without this field, the owner role keeps its password and connection limit.
+	// import, which also works without this field. The owner role then keeps its password and
+	// connection limit.
 	// +optional
 	Import *postgresqlv1alpha1.Import `json:"import,omitempty"`
 	// SecretTemplate adds labels, annotations and keys to the Secret, for applications that need

@@ -188,7 +188,8 @@ spec:
               import:
                 description: |-
                   Import has the options for a database that already exists. An administrator must allow the
-                  import. Without this field, the owner role keeps its password and connection limit.
+                  import, which also works without this field. The owner role then keeps its password and
+                  connection limit.
                 properties:
                   passwordFrom:
                     description: |-
@@ -305,7 +306,8 @@ spec:
                           description: |-
                             Overlap is how long the previous credential and its sessions work after the Secret has the new
                             one. A change can only shorten an overlap that has begun. With 0s, the user name stays the same.
-                            Default: 24h, and then until it is unused, at most 7 days. An administrator can change both.
+                            A value is a hard deadline. Without one, the overlap ends when the previous credential is unused,
+                            after 24 hours at the earliest and 7 days at the latest. An administrator can change these limits.
                           type: string
                           x-kubernetes-validations:
                           - message: overlap must not be negative
@@ -431,7 +433,8 @@ spec:
                     description: |-
                       Overlap is how long the previous credential and its sessions work after the Secret has the new
                       one. A change can only shorten an overlap that has begun. With 0s, the user name stays the same.
-                      Default: 24h, and then until it is unused, at most 7 days. An administrator can change both.
+                      A value is a hard deadline. Without one, the overlap ends when the previous credential is unused,
+                      after 24 hours at the earliest and 7 days at the latest. An administrator can change these limits.
                     type: string
                     x-kubernetes-validations:
                     - message: overlap must not be negative
@@ -515,8 +518,8 @@ spec:
                   name: openbao
                 description: |-
                   SecretStoreRef names a SecretStore or ClusterSecretStore of External Secrets for the same
-                  OpenBao server. If you set another store than the default one, External Secrets reads the
-                  credential through that store. The default store is only used for shared access.
+                  OpenBao server. It is only used for shared access. If access is not set, another store than the
+                  default one selects shared access.
                 properties:
                   kind:
                     default: ClusterSecretStore
