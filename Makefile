@@ -14,7 +14,7 @@ export GOFLAGS := -trimpath -buildvcs=false
 run: ## Start everything locally and apply the examples; Ctrl-C stops it
 	@echo "Preparing the local control plane. The first time takes minutes: about half as long if micromamba is installed."
 	@$(GO) run ./cluster/local/cmd/prepare
-	@$(GO) run ./cluster/local/cmd/run $(ARGS)
+	@$(GO) build -o _output/run ./cluster/local/cmd/run && exec _output/run $(ARGS) # go run would report Ctrl-C as a failure.
 
 .PHONY: test
 test: ## Run the unit, integration and end-to-end tests

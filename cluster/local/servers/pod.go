@@ -207,5 +207,7 @@ func (s *Servers) report(ctx context.Context, kubePod *corev1.Pod, problem error
 	containersReady.Type = corev1.ContainersReady
 	patch := client.MergeFrom(kubePod.DeepCopy())
 	kubePod.Status.Phase, kubePod.Status.Conditions = corev1.PodRunning, []corev1.PodCondition{containersReady, ready}
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: kubePod.CreationTimestamp}}
+	kubePod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: kubePod.Spec.Containers[0].Name, Ready: problem == nil, State: running}}
 	return next, client.IgnoreNotFound(s.client.Status().Patch(ctx, kubePod, patch))
 }
