@@ -238,7 +238,7 @@ func TestNonOwnerCannotChangeDatabase(t *testing.T) {
 			}
 		}
 		must(t, "Retain", second.Retain(ctx, loser))
-		must(t, "RecordCredential", second.RecordCredential(ctx, loser, "9"))
+		must(t, "RecordCredential", second.RecordCredential(ctx, loser, "9", 0))
 		if writes != 0 {
 			t.Errorf("%d writes were made", writes)
 		}

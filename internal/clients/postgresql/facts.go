@@ -218,7 +218,7 @@ const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS
 
 // registrySQL selects RegistryRows. Its last column is Abandoned.
 const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, access,
-	deletion_policy, credential_version, credential_time, superseded_time, leaked_at, imported, created_at,
+	deletion_policy, credential_version, credential_kv_version, credential_time, superseded_time, leaked_at, imported, created_at,
 	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
 		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
 			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
@@ -286,8 +286,8 @@ func (s *session) registryRows(ctx context.Context, n Names, lock bool) ([]*Regi
 	return collect(ctx, s, n.Database, sql, []any{n.Roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
 		r := &RegistryRow{}
 		return r, row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
-			&r.Owner.Name, &r.Owner.Holder, &r.Access, &r.DeletionPolicy, &r.CredentialVersion, &r.CredentialTime, &r.SupersededTime,
-			&r.LeakedAt, &r.Imported, &r.CreatedAt, &r.Abandoned)
+			&r.Owner.Name, &r.Owner.Holder, &r.Access, &r.DeletionPolicy, &r.CredentialVersion, &r.KVVersion, &r.CredentialTime,
+			&r.SupersededTime, &r.LeakedAt, &r.Imported, &r.CreatedAt, &r.Abandoned)
 	})
 }
 

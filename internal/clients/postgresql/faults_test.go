@@ -201,7 +201,7 @@ func everything(ctx context.Context, i *Instance, c Reservation) map[string]erro
 	database := i.EnsureDatabase(ctx, c, anyDatabase)
 	_, dropRole := i.DropRole(ctx, c)
 	return map[string]error{
-		"Reserve": reserve, "EnsureRole": role, "EnsureDatabase": database, "RecordCredential": i.RecordCredential(ctx, c, "9"),
+		"Reserve": reserve, "EnsureRole": role, "EnsureDatabase": database, "RecordCredential": i.RecordCredential(ctx, c, "9", 0),
 		"Retain": i.Retain(ctx, c), "DropDatabase": i.DropDatabase(ctx, c, true), "DropRole": dropRole,
 	}
 }

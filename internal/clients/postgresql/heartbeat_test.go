@@ -50,7 +50,7 @@ func refused(t *testing.T, h *stored, i *Instance, active bool) time.Time {
 	_, dropRole := i.DropRole(ctx, c)
 	_, beat := i.Beat(ctx, h.Heartbeat)
 	for _, err := range []error{reserve, role, database, extensions, dropRole, i.DropDatabase(ctx, c, true), i.Retain(ctx, c),
-		i.RecordCredential(ctx, c, "9"), beat} {
+		i.RecordCredential(ctx, c, "9", 0), beat} {
 		if !errors.Is(err, ErrRestoredCopy) {
 			t.Errorf("a restored copy is not refused: %v", err)
 		}

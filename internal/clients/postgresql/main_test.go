@@ -74,7 +74,7 @@ func ensureVersion(ctx context.Context, i *Instance, c Reservation, password, ve
 	if err := i.checkLogin(ctx, c.Role, password, c.Database); err != nil {
 		return err
 	}
-	return i.RecordCredential(ctx, c, version)
+	return i.RecordCredential(ctx, c, version, 0)
 }
 
 // remove deletes the database of a reservation, like the controller.

@@ -258,7 +258,7 @@ func TestRotation(t *testing.T) {
 		if f.RoleRow.CredentialVersion != "1" {
 			t.Errorf("version %q was recorded without a proof", f.RoleRow.CredentialVersion)
 		}
-		must(t, "RecordCredential", i.RecordCredential(ctx, c, "2"))
+		must(t, "RecordCredential", i.RecordCredential(ctx, c, "2", 0))
 		f, err = i.Observe(ctx, c.Names)
 		must(t, "Observe", err)
 		if f.RoleRow.CredentialVersion != "2" {

@@ -37,6 +37,7 @@ const schemaSQL = `CREATE SCHEMA ` + registrySchema + `
 		access text NOT NULL DEFAULT '',
 		imported boolean NOT NULL DEFAULT false,
 		credential_version text NOT NULL DEFAULT '',
+		credential_kv_version bigint NOT NULL DEFAULT 0,
 		credential_time timestamptz NOT NULL,
 		superseded_time timestamptz NOT NULL,
 		leaked_at timestamptz,
@@ -74,8 +75,10 @@ type RegistryRow struct {
 	Access Access
 	// Imported is true if the provider did not create the object.
 	Imported bool
-	// CredentialVersion is the version of the last password that logged in.
+	// CredentialVersion is the opaque version of the last password that logged in.
 	CredentialVersion string
+	// KVVersion is the version of the KV secret with that password, or 0 if it is not from OpenBao.
+	KVVersion int64
 	// CredentialTime is when CredentialVersion was last set to a new version.
 	CredentialTime time.Time
 	// SupersededTime is when a rotation replaced the role's credential, or zero.
@@ -258,7 +261,8 @@ func (r *RegistryRow) reset(state State, oid uint32, serverIdentity string) {
 	if r.OID != oid { // An adopted role keeps the time at which a rotation replaced it.
 		r.SupersededTime = time.Time{}
 	}
-	r.State, r.OID, r.ServerIdentity, r.CredentialVersion = state, oid, serverIdentity, ""
+	r.State, r.OID, r.ServerIdentity = state, oid, serverIdentity
+	r.CredentialVersion, r.KVVersion = "", 0
 }
 
 // CheckQuota returns an ErrQuotaExceeded if the namespace cannot have another database.
@@ -283,12 +287,13 @@ func (s *session) checkQuota(ctx context.Context, r Reservation) error {
 
 // RecordCredential stores the version of the password with which the role has logged in. The
 // version must not be secret.
-func (i *Instance) RecordCredential(ctx context.Context, r Reservation, version string) error {
+func (i *Instance) RecordCredential(ctx context.Context, r Reservation, version string, kvVersion int64) error {
 	return i.transact(ctx, r, func(s *session, f *Facts) error {
 		if !f.RoleRow.ownedBy(r.Owner) || f.RoleRow.CredentialVersion == version {
 			return nil
 		}
-		f.RoleRow.CredentialVersion, f.RoleRow.CredentialTime, f.RoleRow.SupersededTime = version, f.Time, time.Time{}
+		f.RoleRow.CredentialVersion, f.RoleRow.KVVersion = version, kvVersion
+		f.RoleRow.CredentialTime, f.RoleRow.SupersededTime = f.Time, time.Time{}
 		return s.putRow(ctx, OpRegister, nil, *f.RoleRow)
 	})
 }
@@ -307,13 +312,13 @@ func (s *session) putRow(ctx context.Context, op Op, previous *RegistryRow, r Re
 	}
 	const (
 		columns = "state, oid, server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, deletion_policy, " +
-			"credential_version, credential_time, superseded_time, imported, updated_at"
-		values = "$3, nullif($4::oid, 0), $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, now()"
+			"credential_version, credential_kv_version, credential_time, superseded_time, imported, updated_at"
+		values = "$3, nullif($4::oid, 0), $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, now()"
 	)
 	return s.exec(ctx, op, r.Name, `INSERT INTO `+registryTable+` (kind, name, `+columns+`) VALUES ($1, $2, `+values+`)
 		ON CONFLICT (kind, name) DO UPDATE SET (`+columns+`) = (`+values+`)`,
 		r.Kind, r.Name, r.State, r.OID, r.ServerIdentity, r.Owner.ControlPlane, r.Owner.UID, r.Owner.Namespace, r.Owner.Name, r.Owner.Holder,
-		r.DeletionPolicy, r.CredentialVersion, r.CredentialTime, r.SupersededTime, r.Imported)
+		r.DeletionPolicy, r.CredentialVersion, r.KVVersion, r.CredentialTime, r.SupersededTime, r.Imported)
 }
 
 func (s *session) deleteRow(ctx context.Context, r *RegistryRow) error {

@@ -161,7 +161,7 @@ func (s *fakeServer) EnsureContent(ctx context.Context, r postgresql.Reservation
 	return postgresql.ContentResult{Extensions: s.results}, change(new(bool), s.changes.DatabaseApplied, err)
 }
 
-func (s *fakeServer) RecordCredential(_ context.Context, _ postgresql.Reservation, version string) error {
+func (s *fakeServer) RecordCredential(_ context.Context, _ postgresql.Reservation, version string, _ int64) error {
 	s.changes.Proven = version
 	return nil
 }

@@ -107,8 +107,8 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 	switch {
 	case current.Login == names.Role || !current.Issued():
 		password, err = current.ReadIfLatest(ctx)
-	case current.Earlier != nil && f.RoleRow.CredentialVersion != "": // A rotation has replaced it, and the source keeps earlier versions.
-		password, err = current.Earlier(ctx, f.RoleRow.CredentialVersion)
+	case current.Earlier != nil && f.RoleRow.KVVersion > 0: // A rotation has replaced it, and the source keeps earlier versions.
+		password, err = current.Earlier(ctx, f.RoleRow.KVVersion)
 	default:
 		err = role.Errorf(v1alpha1.ReasonInUse, "the provider cannot check the password of this previous login: end it, or wait for its deadline")
 	}

@@ -96,7 +96,7 @@ func (c *Client) ApplyCredential(ctx context.Context, mg setup.Object, f *Facts,
 	if err != nil {
 		return err
 	}
-	return c.Server.RecordCredential(ctx, r, f.Credential.Version.ID)
+	return c.Server.RecordCredential(ctx, r, f.Credential.Version.ID, f.Credential.Version.KV.Version)
 }
 
 // applySecondLogin updates the second login if it exists, and creates it for its first password.

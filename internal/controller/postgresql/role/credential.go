@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
-	"strconv"
 	"strings"
 	"time"
 
@@ -43,8 +41,8 @@ type Credential struct {
 	Get func(context.Context) ([]string, error)
 	// CheckCurrent fails if the source has a later version. It is nil if Get checks that.
 	CheckCurrent func(context.Context) error
-	// Earlier returns the password of an earlier version ID. It is nil if the source has no history.
-	Earlier func(ctx context.Context, id string) (string, error)
+	// Earlier returns the password in an earlier version of the KV secret. It is nil for a Secret.
+	Earlier func(ctx context.Context, kvVersion int64) (string, error)
 
 	// confirmedLeak returns the last leak before this version was issued, or nil.
 	confirmedLeak func(context.Context) *metav1.Time
@@ -168,13 +166,14 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 			return v, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
 		},
 		confirmedLeak: func(context.Context) *metav1.Time { return s.Status.AtProvider.RotationLeakedAt },
-		Earlier: func(ctx context.Context, id string) (password string, err error) {
+		Earlier: func(ctx context.Context, kvVersion int64) (string, error) {
 			earlier := s.DeepCopy()
-			if earlier.Status.AtProvider.Version, err = strconv.ParseInt(path.Base(id), 10, 64); err != nil { // See versionOf.
-				return "", fmt.Errorf("invalid version of a password: %w", err)
-			}
+			earlier.Status.AtProvider.Version = kvVersion
 			v, err := baosecret.Read(ctx, c.OpenBao, earlier, keys[0])
-			return cmp.Or(v...), connect.WithReason(err, v1alpha1.ReasonCredentialNotReady) // v has one value, or none.
+			if err != nil {
+				return "", connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
+			}
+			return v[0], nil
 		},
 		CheckCurrent: func(ctx context.Context) error {
 			current := &openbaov1alpha1.BaoSecret{}

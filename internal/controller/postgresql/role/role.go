@@ -105,7 +105,7 @@ type Server interface {
 	EnsureSecondLogin(context.Context, postgresql.Reservation, postgresql.RoleSpec) error
 	Expire(ctx context.Context, r postgresql.Reservation, superseded, deadline time.Time) error
 	Revoke(context.Context, postgresql.Reservation) error
-	RecordCredential(ctx context.Context, r postgresql.Reservation, version string) error
+	RecordCredential(ctx context.Context, r postgresql.Reservation, version string, kvVersion int64) error
 	RecordLeak(context.Context, postgresql.Reservation, time.Time) error
 	DropRole(context.Context, postgresql.Reservation) (*postgresql.KeptRole, error)
 }
