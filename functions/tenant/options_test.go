@@ -35,11 +35,11 @@ func TestDatabaseOptions(t *testing.T) {
 func TestUncheckedAddress(t *testing.T) {
 	const message = "The address was not checked."
 	observed := everything()
-	observed["database"] = observedDatabase(provisioned, yes(1, "Ready"), withCondition("LoginVerified", "True", "Passed", message, 1))
+	observed["database"] = observedDatabase(provisioned, yes(1, "Ready"), withCondition("LoginVerified", "True", "AddressNotChecked", message, 1))
 	for _, c := range run(t, request(xr(), observed)).GetConditions() {
-		if c.GetType() == "LoginVerified" && c.GetMessage() == message {
+		if c.GetType() == "LoginVerified" && c.GetReason() == "AddressNotChecked" && c.GetMessage() == message {
 			return
 		}
 	}
-	t.Error("LoginVerified does not have the message")
+	t.Error("LoginVerified does not have the reason and the message")
 }

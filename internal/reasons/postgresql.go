@@ -29,6 +29,7 @@ var PGDatabase = &Table{
 	Includes: includes{anyCondition: {PostgreSQL}},
 	Entries: []Entry{
 		{Names: names{"Passed"}, Class: Healthy, Meaning: "the step is complete"},
+		{Names: names{"AddressNotChecked"}, Class: Healthy, Meaning: "the login works on the server, but was not tried at the address for applications"},
 		{Names: names{"Pending"}, Class: Progressing,
 			Meaning: "an earlier step is not complete. For `LoginVerified`: the Secret still has the previous credential",
 			Action:  "check that step. After a rotation, check the ExternalSecret if it stays"},

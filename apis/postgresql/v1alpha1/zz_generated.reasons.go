@@ -5,6 +5,8 @@ package v1alpha1
 import xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 const (
+	// PGDatabase: the login works on the server, but was not tried at the address for applications.
+	ReasonAddressNotChecked xpv2.ConditionReason = "AddressNotChecked"
 	// PostgreSQL provider configs: the provider config or one of its Secrets is missing or incomplete.
 	ReasonConfigNotReady xpv2.ConditionReason = "ConfigNotReady"
 	// PGDatabase: another owner has the database, role or Secret.

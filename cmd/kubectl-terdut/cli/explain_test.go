@@ -116,7 +116,7 @@ var explained = []struct {
 	},
 	{
 		"ready, but the address was not checked", " |  | Unknown | ",
-		[]fixture{{terdut, "Tenant", "orders", []string{"Ready True Available", verified + " The address was not checked."},
+		[]fixture{{terdut, "Tenant", "orders", []string{"Ready True Available", "LoginVerified True AddressNotChecked The address was not checked."},
 			[]func(*unstructured.Unstructured){set("orders-db", "status", "secretRef", "name")}}},
 	},
 	{"a name that is taken", "PGDatabase shop/orders-1a2b3c | Conflict | Failing | kubectl terdut adopt -n shop tenant/orders", []fixture{

@@ -233,7 +233,7 @@ func TestReadyNeedsTheAddressOfApplications(t *testing.T) {
 	}{
 		{v1alpha1.ConsumerEndpoint{Host: ptr.To("db.invalid"), HostAddr: &server.HostAddr}, xpv2.ReasonAvailable, ""},
 		{v1alpha1.ConsumerEndpoint{Port: closed}, v1alpha1.ReasonEndpointUnreachable, "localhost:1:"},
-		{v1alpha1.ConsumerEndpoint{Port: closed, SkipLoginCheck: true}, xpv2.ReasonAvailable, "was not checked"},
+		{v1alpha1.ConsumerEndpoint{Port: closed, SkipLoginCheck: true}, xpv2.ReasonAvailable, "AddressNotChecked"},
 		{v1alpha1.ConsumerEndpoint{CABundle: ptr.To("damaged")}, v1alpha1.ReasonEndpointUnreachable, "CA bundle"},
 	} {
 		c.editServer(t, func(s *v1alpha1.ServerSpec) { s.Consumer = &step.consumer })

@@ -75,7 +75,7 @@ func loginImpact(o *objects.Object, p problem) (impact, string) {
 		return impactFailing, fmt.Sprintf("Applications probably fail: the provider cannot log in at the address in Secret %q.", secret)
 	case succeeded && slices.Contains(serverProblems, p.Reason):
 		return impactUnknown, fmt.Sprintf("Applications are probably affected too. The last login with Secret %q succeeded, but was before this problem.", secret)
-	case succeeded && !unverified && login.Message != "": // The provider could not check the address for applications.
+	case succeeded && !unverified && login.Reason == string(postgresqlv1alpha1.ReasonAddressNotChecked):
 		return impactUnknown, login.Message
 	case succeeded && !unverified:
 		return impactNone, "Applications are not affected: " + loginWorks(secret)

@@ -79,8 +79,9 @@ func (t *tenant) loginVerified() composite.Condition {
 	if r == postgresqlv1alpha1.ReasonPending || (r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.ExternalSecret.Ready()) {
 		return composite.Waiting(ct, messageNoLogin)
 	}
-	if c.Status == corev1.ConditionTrue { // The message says what was not checked.
-		c.Message = t.database.Status.GetCondition(postgresqlv1alpha1.TypeLoginVerified).Message
+	observed := t.database.Status.GetCondition(postgresqlv1alpha1.TypeLoginVerified)
+	if c.Status == corev1.ConditionTrue && observed.Reason == postgresqlv1alpha1.ReasonAddressNotChecked {
+		c.Reason, c.Message = string(observed.Reason), observed.Message
 	}
 	return c
 }

@@ -124,7 +124,7 @@ func (f *Facts) proven() bool {
 
 // delivered reports whether this reconcile has found the current credential in the Secret.
 func (f *Facts) delivered() bool {
-	return f.Verification != nil && f.Verification.LoginCheck.Reason == v1alpha1.ReasonPassed && f.Credential.Issued()
+	return f.Verification != nil && f.Verification.secretWorks() && f.Credential.Issued()
 }
 
 // next returns the transition that is due, by the clock of the server. The first case that matches applies.
@@ -204,7 +204,7 @@ func (c *Client) reportCredentials(mg setup.Object, f *Facts) {
 		if f.Credential.Issued() { // Otherwise, the last version that logged in stays.
 			status.CredentialVersion, status.Login = f.Credential.Version, f.Credential.Login
 		}
-		if v.LoginCheck.Reason == v1alpha1.ReasonPassed {
+		if v.secretWorks() {
 			status.LoginVerifiedSecret = v.SecretVersion
 			if changed || status.LoginVerifiedTime == nil || !IsTrue(mg, v1alpha1.TypeLoginVerified) {
 				status.LoginVerifiedTime = statusTime(f.Server.Time)

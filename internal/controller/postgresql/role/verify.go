@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -47,6 +48,9 @@ type Verification struct {
 	withheld bool
 	inputs   string // See inputsOf.
 }
+
+// secretWorks reports whether the credential in the Secret of the login check has logged in.
+func (v *Verification) secretWorks() bool { return v.LoginCheck.Status == corev1.ConditionTrue }
 
 // inputsOf returns a value that changes with everything that a verification depends on.
 func (c *Client) inputsOf(mg setup.Object, f *Facts) string {
@@ -112,7 +116,7 @@ func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *V
 	}
 	secret := types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name}
 	version, err := c.Secrets.Version(ctx, secret)
-	alreadyPassed := v.LoginCheck.Reason == v1alpha1.ReasonPassed && v.SecretVersion == version
+	alreadyPassed := v.secretWorks() && v.SecretVersion == version
 	if err != nil || alreadyPassed {
 		return err
 	}
@@ -167,28 +171,31 @@ func (c *Client) verifyBeforeDelivery(ctx context.Context, mg setup.Object, f *F
 		return err
 	}
 	check := c.verifyEndpoint(ctx, mg, postgresql.Credential{Username: f.Credential.Login, Password: password})
-	if check.Reason != v1alpha1.ReasonPassed {
+	if check.Status != corev1.ConditionTrue {
 		v.withheld, v.LoginCheck = true, check.WithMessage("the Secret keeps the previous credential, because the new one fails: "+check.Message)
 	}
 	return nil
 }
 
-// verifyEndpoint returns LoginVerified for a credential that the server accepts. If the condition is
-// True and has a message, the address for applications was not checked. A failure is not an error,
-// because it must not prevent an update.
+// verifyEndpoint returns LoginVerified for a credential that the server accepts. A failure is not an
+// error, because it must not prevent an update.
 //
 // The address is that of the provider config. With the one in the Secret, its users could make the
 // provider connect anywhere.
 func (c *Client) verifyEndpoint(ctx context.Context, mg setup.Object, user postgresql.Credential) xpv2.Condition {
-	const t, unchecked = v1alpha1.TypeLoginVerified, "The login works on the server. The address for applications was not checked, because "
+	const t = v1alpha1.TypeLoginVerified
+	notChecked := func(because string) xpv2.Condition {
+		return setup.Condition(t, corev1.ConditionTrue, v1alpha1.ReasonAddressNotChecked,
+			"The login works on the server. The address for applications was not checked, because "+because)
+	}
 	if to := c.Config.Server.Consumer; to != nil && to.SkipLoginCheck {
-		return Passed(t).WithMessage(unchecked + "the provider config has consumer.skipLoginCheck.")
+		return notChecked("the provider config has consumer.skipLoginCheck.")
 	}
 	switch err := c.Server.CheckEndpoint(ctx, user, c.Names.Database); {
 	case err == nil:
 		return Passed(t)
 	case errors.Is(err, postgresql.ErrTooManyConnections) && IsTrue(mg, t): // A busy database stays Ready.
-		return Passed(t).WithMessage(unchecked + "it has no free connection.")
+		return notChecked("it has no free connection.")
 	default:
 		return Failed(t, v1alpha1.ReasonEndpointUnreachable, fmt.Sprintf("%v. An administrator must fix this address for applications, "+
 			"or set consumer.skipLoginCheck in %s if only the provider cannot reach it", err, ConfigName(c.Config)))
