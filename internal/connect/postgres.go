@@ -47,6 +47,10 @@ type PostgresConfig struct {
 	// Heartbeat is the status's copy of the timestamp that this cluster writes to the server. It
 	// shows whether a restored copy of the cluster writes there too.
 	Heartbeat postgresql.Heartbeat
+	// AdoptionRules are the entries of spec.adoptions for single databases and for other clusters.
+	AdoptionRules postgresql.AdoptionRules
+	// AdoptsRetained is true if a new object gets what a deleted object with its name has retained.
+	AdoptsRetained bool
 
 	credentials types.NamespacedName
 	keys        v1alpha1.CredentialKeys
@@ -90,36 +94,34 @@ func (c *PostgresConfig) Secrets() []types.NamespacedName {
 
 // PostgresConfigOf converts a ProviderConfig or ClusterProviderConfig.
 func PostgresConfigOf(o resource.ProviderConfig) *PostgresConfig {
-	if pc, ok := o.(*v1alpha1.ProviderConfig); ok {
-		c := &PostgresConfig{
-			Object: pc, Server: pc.Spec.ServerSpec, Heartbeat: heartbeatOf(pc.Status),
-			credentials: types.NamespacedName{Namespace: pc.Namespace, Name: pc.Spec.Credentials.SecretRef.Name},
-			keys:        pc.Spec.Credentials.CredentialKeys,
-			ca:          localKey(pc.Spec.CABundleRef, pc.Namespace),
-		}
+	c := &PostgresConfig{Object: o}
+	var heartbeat *v1alpha1.Heartbeat
+	switch pc := o.(type) {
+	case *v1alpha1.ProviderConfig:
+		c.Server, heartbeat = pc.Spec.ServerSpec, pc.Status.Heartbeat
+		c.credentials = types.NamespacedName{Namespace: pc.Namespace, Name: pc.Spec.Credentials.SecretRef.Name}
+		c.keys, c.ca = pc.Spec.Credentials.CredentialKeys, localKey(pc.Spec.CABundleRef, pc.Namespace)
 		if r := pc.Spec.ClientCertificateRef; r != nil {
 			c.clientCert = &types.NamespacedName{Namespace: pc.Namespace, Name: r.Name}
 		}
-		return c
+	case *v1alpha1.ClusterProviderConfig:
+		c.Server, heartbeat = pc.Spec.ServerSpec, pc.Status.Heartbeat
+		c.AllowedNamespaces, c.Limits = pc.Spec.AllowedNamespaces, pc.Spec.Limits
+		c.credentials = types.NamespacedName{Namespace: pc.Spec.Credentials.SecretRef.Namespace, Name: pc.Spec.Credentials.SecretRef.Name}
+		c.keys, c.ca = pc.Spec.Credentials.CredentialKeys, clusterKey(pc.Spec.CABundleRef)
+		if r := pc.Spec.ClientCertificateRef; r != nil {
+			c.clientCert = &types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
+		}
 	}
-	pc := o.(*v1alpha1.ClusterProviderConfig)
-	c := &PostgresConfig{
-		Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, Limits: pc.Spec.Limits, Heartbeat: heartbeatOf(pc.Status),
-		credentials: types.NamespacedName{Namespace: pc.Spec.Credentials.SecretRef.Namespace, Name: pc.Spec.Credentials.SecretRef.Name},
-		keys:        pc.Spec.Credentials.CredentialKeys,
-		ca:          clusterKey(pc.Spec.CABundleRef),
+	if heartbeat != nil {
+		c.Heartbeat = postgresql.Heartbeat{Last: heartbeat.Last.Time, Next: heartbeat.Next.Time}
 	}
-	if r := pc.Spec.ClientCertificateRef; r != nil {
-		c.clientCert = &types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
+	c.AdoptsRetained = len(commonv1alpha1.Adopted(c.Server.Adoptions, commonv1alpha1.AdoptionFromRetained)) > 0
+	c.AdoptionRules.ControlPlanes = commonv1alpha1.Adopted(c.Server.Adoptions, commonv1alpha1.AdoptionFromControlPlane)
+	for _, a := range c.Server.Adoptions {
+		c.AdoptionRules.Adoptions = append(c.AdoptionRules.Adoptions, postgresql.Adoption{Database: a.Database, From: a.From, To: a.To, Recreate: a.Recreate})
 	}
 	return c
-}
-
-func heartbeatOf(s v1alpha1.ProviderConfigStatus) postgresql.Heartbeat {
-	if s.Heartbeat == nil {
-		return postgresql.Heartbeat{}
-	}
-	return postgresql.Heartbeat{Last: s.Heartbeat.Last.Time, Next: s.Heartbeat.Next.Time}
 }
 
 // Connect returns the provider config of a managed resource and an Instance. The Instance connects

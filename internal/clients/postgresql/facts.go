@@ -311,6 +311,16 @@ func (f *Facts) HasOldPassword() bool {
 	return f.Imported() && f.Role.HasAccess() && f.Role.OID == f.Database.OwnerOID && neverProven
 }
 
+// ProvenRole returns the role that has last logged in with a version of the password, or "". The facts can be nil.
+func (f *Facts) ProvenRole(credentialVersion string) string {
+	for ; f != nil; f = f.Second {
+		if f.RoleRow != nil && f.RoleRow.CredentialVersion == credentialVersion {
+			return f.RoleRow.Name
+		}
+	}
+	return ""
+}
+
 func (f *Facts) rows() []*RegistryRow {
 	all := []*RegistryRow{f.RoleRow, f.DatabaseRow}
 	if f.Second != nil {

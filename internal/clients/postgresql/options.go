@@ -22,10 +22,6 @@ type Options struct {
 	Applied OptionNames
 }
 
-func (o Options) empty() bool {
-	return len(o.Settings)+len(o.ConnectRoles)+len(o.Applied.Settings)+len(o.Applied.ConnectRoles) == 0
-}
-
 // OptionNames are sorted names of settings and roles.
 type OptionNames struct{ Settings, ConnectRoles []string }
 
@@ -54,9 +50,6 @@ const (
 
 // ObserveOptions compares a registered database with the options.
 func (i *Instance) ObserveOptions(ctx context.Context, database string, o Options) (f *OptionFacts, err error) {
-	if o.empty() {
-		return &OptionFacts{}, nil
-	}
 	err = i.inRegistry(ctx, func(s *session) error {
 		f, err = s.optionFacts(ctx, database, o)
 		return err
@@ -114,9 +107,6 @@ func collectMap[T any](ctx context.Context, s *session, database, sql string, na
 
 // EnsureOptions changes the options that differ. An invalid setting does not prevent the others.
 func (i *Instance) EnsureOptions(ctx context.Context, r Reservation, o Options) error {
-	if o.empty() {
-		return nil
-	}
 	return i.changeDatabase(ctx, r, func(s *session, owned *Facts) error {
 		if err := owned.checkOwned(r, KindDatabase); err != nil {
 			return err

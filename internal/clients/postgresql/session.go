@@ -222,7 +222,10 @@ func collect[T any](ctx context.Context, s *session, subject, sql string, args [
 	s.startStatement()
 	rows, _ := s.conn.Query(ctx, sql, args...) // CollectRows returns the error.
 	out, err := pgx.CollectRows(rows, to)
-	return out, s.i.wrap(OpRead, subject, err)
+	if err != nil {
+		return nil, s.i.wrap(OpRead, subject, err)
+	}
+	return out, nil
 }
 
 func (s *session) startStatement() {

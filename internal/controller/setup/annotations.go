@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,21 +15,6 @@ import (
 // criticalPrefix is the common prefix of the annotations that record the external name and the
 // result of a create.
 const criticalPrefix = "crossplane.io/external-"
-
-// SetExternalName sets the annotation with the external name. If the object has no finalizer yet,
-// the runtime updates the object in the same reconcile to add one, and that update includes the
-// annotation. This saves a write, and each write of a composed resource triggers a reconcile of its
-// composite.
-func SetExternalName(ctx context.Context, kube client.Client, mg Object, name string) error {
-	if meta.WasDeleted(mg) || meta.GetExternalName(mg) == name {
-		return nil
-	}
-	meta.SetExternalName(mg, name)
-	if !meta.FinalizerExists(mg, managed.FinalizerName) {
-		return nil
-	}
-	return (&annotationPatcher{client: kube}).UpdateCriticalAnnotations(ctx, mg)
-}
 
 // annotationPatcher patches the annotations of the runtime and no other field, so it never
 // conflicts with another writer. Of the caller's object it changes the resource version only:

@@ -62,7 +62,10 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	}
 	// Options come before logIn, which checks the search path. Their error comes after it, because an
 	// invalid option must not prevent a new password.
-	optionsErr := e.instance.EnsureOptions(ctx, f.Reservation, optionsOf(mg, f, e.Config))
+	var optionsErr error
+	if options := optionsOf(mg, f, e.Config); options != nil {
+		optionsErr = e.instance.EnsureOptions(ctx, f.Reservation, *options)
+	}
 	content, err := e.logIn(ctx, mg, f)
 	if err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)

@@ -148,8 +148,10 @@ func checkNames(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) 
 			k, name, dbname.Prefix(r.Owner.Namespace), role.AdoptionEntry(r, postgresql.Unregistered, cfg))
 	}
 	err := cmp.Or(check(postgresql.KindDatabase, r.Database), check(postgresql.KindRole, r.Role))
-	createsSecond := f.Server.Second != nil && f.Server.Second.WouldCreate(postgresql.KindRole, r)
-	if err == nil && createsSecond && r.Second != dbname.SecondLogin(r.Role) {
+	// The second login is checked for a new database, and when the first rotation creates its role.
+	secondIsFree := f.Server.Second != nil && f.Server.Second.WouldCreate(postgresql.KindRole, r)
+	mustCheckSecond := secondIsFree && (!created(f.Server) || f.Credential.Login == r.Second)
+	if err == nil && mustCheckSecond && r.Second != dbname.SecondLogin(r.Role) {
 		return role.Errorf(v1alpha1.ReasonNameNotPermitted, "the second login %q must have the name %q", r.Second, dbname.SecondLogin(r.Role))
 	}
 	return err
@@ -236,8 +238,9 @@ func templateOf(mg *v1alpha1.PGDatabase, cfg *connect.PostgresConfig) string {
 	return templates(cfg)[cmp.Or(mg.Spec.ForProvider.Template, v1alpha1.DefaultTemplate)]
 }
 
-// optionsOf merges the options of the provider config with those of the spec.
-func optionsOf(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) postgresql.Options {
+// optionsOf merges the options of the provider config with those of the spec. It returns nil if there
+// is nothing to set or to remove, as for most databases.
+func optionsOf(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *postgresql.Options {
 	applied := postgresql.OptionNames{Settings: mg.Status.AtProvider.Settings, ConnectRoles: mg.Status.AtProvider.ConnectRoles}
 	o := postgresql.Options{Settings: map[string]string{}, ConnectRoles: cfg.Server.ConnectRoles, Applied: applied}
 	defaults := cfg.Server.DefaultSettings
@@ -249,7 +252,10 @@ func optionsOf(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) p
 			o.Settings[strings.ToLower(name)] = string(settings[name])
 		}
 	}
-	return o
+	if len(o.Settings)+len(o.ConnectRoles)+len(applied.Settings)+len(applied.ConnectRoles) == 0 {
+		return nil
+	}
+	return &o
 }
 
 func contentSpec(mg *v1alpha1.PGDatabase) postgresql.ContentSpec {

@@ -275,9 +275,14 @@ func TestNames(t *testing.T) {
 func TestSecondLoginNameIsRestricted(t *testing.T) {
 	mg := newDatabase(func(db *v1alpha1.PGDatabase) { db.Spec.ForProvider.RestrictNames = true })
 	for name, allowed := range map[string]bool{dbname.SecondLogin("shop"): true, "billing_orders": false} {
-		f := newFacts(func(f *facts) { f.Reservation.Second, f.Server.Second = name, newServerFacts(empty) })
-		if err := checkNames(mg, f, newConfig()); (err == nil) != allowed {
-			t.Errorf("%s: want it to be allowed: %t, got %v", name, allowed, err)
+		for when, change := range map[string]func(*facts){
+			"new database":   func(f *facts) { f.Server.DatabaseRow.OID, f.Server.Database = 0, nil },
+			"first rotation": func(f *facts) { f.Credential.Login = name },
+		} {
+			f := newFacts(change, func(f *facts) { f.Reservation.Second, f.Server.Second = name, newServerFacts(empty) })
+			if err := checkNames(mg, f, newConfig()); (err == nil) != allowed {
+				t.Errorf("%s, %s: want it to be allowed: %t, got %v", name, when, allowed, err)
+			}
 		}
 	}
 }

@@ -96,7 +96,7 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) 
 type facts struct {
 	role.Facts
 
-	// options are the settings and connect roles of a database that exists, or nil.
+	// options are the settings and connect roles of a database that exists, or nil if it has none.
 	options *postgresql.OptionFacts
 	// secretConflict is set if the login check names the Secret of another composite.
 	secretConflict error
@@ -134,10 +134,10 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 		f.Blocked = e.Explain(ctx, mg, f.Reservation, err)
 		return nil
 	}
-	if created(f.Server) {
-		f.options, err = e.instance.ObserveOptions(ctx, e.Names.Database, optionsOf(mg, f, e.Config))
-	} else {
+	if !created(f.Server) {
 		err = e.gatherForCreation(ctx, mg, f)
+	} else if options := optionsOf(mg, f, e.Config); options != nil {
+		f.options, err = e.instance.ObserveOptions(ctx, e.Names.Database, *options)
 	}
 	if err != nil {
 		return err

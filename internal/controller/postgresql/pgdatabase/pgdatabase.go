@@ -2,8 +2,8 @@
 // and its extensions. Package role has the rules for that role and its credentials.
 //
 // To follow Observe, read observe.go and decide.go. They call package role for the credential
-// (lifecycle.go, credential.go), the plan (role.go) and the login (verify.go). The PostgreSQL client
-// reads the server (facts.go, options.go) and checks the owner (ownership.go).
+// (credential.go), the plan (role.go) and the login (verify.go). The PostgreSQL client reads the server
+// (facts.go) and checks the owner (ownership.go).
 //
 // Create and Update run the same steps, in act.go. After an interruption, the next reconcile finds the
 // state on the server and continues.

@@ -37,6 +37,46 @@ func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalCl
 	return actAndObserve()
 }
 
+// EndAccessFirst is the observation that makes the runtime call Update, for EndAccess.
+var EndAccessFirst = managed.ExternalObservation{ResourceExists: true, Diff: "previous login"}
+
+// EndAccess runs the transition that is due. It is the first step of an update, and needs no password.
+func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error {
+	next := f.next(mg)
+	switch next {
+	case none:
+		return nil
+	case revokeLeaked:
+		if err := c.RevokeRoles(ctx, f.Reservation); err != nil {
+			f.Credential = &Credential{Missing: err} // A remaining session could change a new password.
+			return err
+		}
+		return c.Server.RecordLeak(ctx, f.Reservation, specOf(mg).leakedAt())
+	}
+	p := f.previous
+	if check := f.Credential.CheckCurrent; !p.superseded && check != nil {
+		if err := check(ctx); err != nil { // With an outdated credential, p would be the current login.
+			return err
+		}
+	}
+	r, _ := f.Role(p.Name)
+	if next == supersede {
+		return c.Server.Expire(ctx, r, p.start, p.deadline())
+	}
+	return c.Server.Revoke(ctx, r)
+}
+
+// RevokeRoles revokes a role and its second login, unless that has another owner.
+func (c *Client) RevokeRoles(ctx context.Context, r postgresql.Reservation) (err error) {
+	for _, login := range r.Logins() {
+		failure := c.Server.Revoke(ctx, login)
+		if login.Role == r.Role || !errors.Is(failure, postgresql.ErrConflict) {
+			err = errors.Join(err, failure)
+		}
+	}
+	return err
+}
+
 // RevokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
 // could set the previous password again. It gets LOGIN back together with the new password.
 func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,16 +15,31 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao/baosecret"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// This file reads the current credential of a PGDatabase or PGLogin from its source, a Secret or a
-// BaoSecret. With a second login, the source also has the user name: rotations alternate between two roles.
+// This file has the life cycle of a credential. Rotations alternate between two roles, so a PGDatabase
+// or PGLogin has a current credential and at most one previous one. The overlap is the time in which
+// both work, so that applications can switch without an outage.
+//
+//	issued ---> proven ---> delivered ---> superseded ---> revoked
+//	               |            |                             ^
+//	               +------------+-----------------------------+
+//	                     a leak, or the overlap 0s
+//
+//	issued      its source, a BaoSecret or Secret, has a new version
+//	proven      its role has logged in with it, and the registry has the version
+//	delivered   the Secret of the login check has it
+//	superseded  the next one is delivered, and the role has a deadline: the end of the overlap
+//	revoked     the role has neither LOGIN nor a session, and its password is expired
+//
+// Each state follows from the server and the Secrets, so a reconcile can be interrupted anywhere.
+// GatherCredentials reads them, and Facts.next finds the transition that is due. act.go runs it.
 
 // keyLeakedAt is the key with which a Secret confirms that its password was issued after a leak.
 const keyLeakedAt = "leakedAt"
@@ -44,9 +60,9 @@ type Credential struct {
 	// Earlier returns the password in an earlier version of the KV secret. It is nil for a Secret.
 	Earlier func(ctx context.Context, kvVersion int64) (string, error)
 
-	// confirmedLeak returns the last leak before this version was issued, or nil.
-	confirmedLeak func(context.Context) *metav1.Time
-	values        []string // The cached result of Get: the password, and perhaps the user name.
+	// leakBeforeIssue returns the last leak that the source knew of when it issued this version, or zero.
+	leakBeforeIssue func(context.Context) time.Time
+	values          []string // The cached result of Get: the password, and perhaps the user name.
 }
 
 func missing(format string, args ...any) *Credential {
@@ -84,13 +100,48 @@ func (c *Credential) ReadIfLatest(ctx context.Context) (string, error) {
 	return c.Read(ctx)
 }
 
-// Credential returns the current credential of an object. A missing source is not an error. proven
-// maps the version IDs that have logged in before to their roles. It does not read these versions again.
-func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[string]string) (*Credential, error) {
+// GatherCredentials reads the current credential, and the previous login with its users. If the
+// password cannot be read, it returns the error, but the facts still suffice for EndAccess. It writes
+// into the status which access has ended, because Report does not run after an error.
+func (c *Client) GatherCredentials(ctx context.Context, mg setup.Object, f *Facts) (err error) {
+	status, r := specOf(mg).status, f.Reservation
+	status.LeakedAt = f.handledLeak()
+	if f.Credential, err = c.Credential(ctx, mg, f.Server); err != nil {
+		f.Credential = &Credential{Missing: err}
+	}
+	if r.Second == "" {
+		return err
+	}
+	status.Login = cmp.Or(status.Login, f.lastLogin())
+	other := r.Second // The role that does not have the current credential.
+	if cmp.Or(f.Credential.Login, status.Login) == r.Second {
+		other = r.Role
+	}
+	if _, server := f.Role(other); server.Role.HasAccess() && server.RoleRow != nil {
+		f.previous = c.gatherPrevious(ctx, mg, other, server)
+	} else {
+		status.PreviousLogin = nil
+	}
+	return err
+}
+
+// lastLogin returns the role that last logged in with a new password, so that an adopted database
+// keeps its user name.
+func (f *Facts) lastLogin() string {
+	first, second := f.Server, f.Server.Second
+	works := func(f *postgresql.Facts) bool { return f.Role != nil && f.Role.Login && f.RoleRow != nil }
+	if !works(second) || works(first) && first.RoleRow.CredentialTime.After(second.RoleRow.CredentialTime) {
+		return f.Reservation.Role
+	}
+	return f.Reservation.Second
+}
+
+// Credential returns the current credential of an object. A missing source is not an error. The facts
+// of the server can be nil. They save a read of the source if the credential has logged in before.
+func (c *Connector) Credential(ctx context.Context, mg setup.Object, server *postgresql.Facts) (*Credential, error) {
 	s := specOf(mg)
-	inSecret := s.PasswordFrom.SecretKeyRef != nil
 	source, ref := c.fromBaoSecret, s.PasswordFrom.BaoSecretRef
-	if inSecret {
+	if s.PasswordFrom.SecretKeyRef != nil {
 		source, ref = c.fromSecret, s.PasswordFrom.SecretKeyRef
 	}
 	keys := []string{ref.Key}
@@ -101,24 +152,33 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, proven map[
 	if err != nil || !cred.Issued() {
 		return cred, err
 	}
-	if leak := s.leakedAt(); leak != nil && commonv1alpha1.Later(leak, cred.confirmedLeak(ctx)) { // It was issued before the leak in the spec.
+	leak := s.leakedAt()
+	if leakedSinceIssue := !leak.IsZero() && leak.After(cred.leakBeforeIssue(ctx)); leakedSinceIssue {
 		return missing("the password has leaked: waiting for a new one with leakedAt %s in %q", leak.UTC().Format(time.RFC3339), ref.Name), nil
 	}
-	login, known := proven[cred.Version.ID]
-	cred.Login = cmp.Or(login, s.Name)
-	mustRead := s.SecondLogin != nil || inSecret // To find the user name, or a missing or blank key.
-	if known || !mustRead {
+	if cred.Login = server.ProvenRole(cred.Version.ID); cred.Login != "" {
 		return cred, nil
 	}
+	return withLogin(ctx, s, cred)
+}
 
-	_, err = cred.Read(ctx) // This fills cred.values.
-	if inSecret && connect.ReasonOf(err, "") == v1alpha1.ReasonCredentialNotReady {
-		return &Credential{Missing: err}, nil // The next change of the Secret triggers a reconcile.
+// withLogin validates a new credential, and sets the role that it is for.
+func withLogin(ctx context.Context, s spec, cred *Credential) (*Credential, error) {
+	cred.Login = s.Name
+	writtenByUser := s.PasswordFrom.SecretKeyRef != nil
+	if !writtenByUser && s.SecondLogin == nil {
+		return cred, nil // A Ready BaoSecret has a password, and there is only one role.
 	}
-	if err != nil || s.SecondLogin == nil {
-		return cred, err
+	_, err := cred.Read(ctx) // This also reads the user name.
+	switch {
+	case writtenByUser && connect.ReasonOf(err, "") == v1alpha1.ReasonCredentialNotReady:
+		return &Credential{Missing: err}, nil // A key is missing or blank. The next change of the Secret triggers a reconcile.
+	case err != nil:
+		return nil, err
+	case s.SecondLogin == nil:
+		return cred, nil
 	}
-	cred.Login = cred.values[1] // The user name.
+	cred.Login = cred.values[1]
 	if cred.Login != s.Name && cred.Login != s.SecondLogin.Name {
 		return missing("the user name that belongs to the password must be %q or %q: the roles keep their passwords", s.Name, s.SecondLogin.Name), nil
 	}
@@ -140,14 +200,14 @@ func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, k
 		}
 		return v, err
 	}
-	leakedAt := func(ctx context.Context) *metav1.Time {
+	leakedAt := func(ctx context.Context) time.Time {
 		t := &metav1.Time{}
 		if v, current, err := c.Secrets.Read(ctx, name, keyLeakedAt); err != nil || current != version || t.UnmarshalQueryParameter(v[0]) != nil {
-			return nil // In doubt, the password counts as leaked.
+			return time.Time{} // In doubt, the password counts as leaked.
 		}
-		return t
+		return t.Time
 	}
-	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, confirmedLeak: leakedAt}, nil
+	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakBeforeIssue: leakedAt}, nil
 }
 
 func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
@@ -165,7 +225,7 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 			v, err := baosecret.Read(ctx, c.OpenBao, s, keys...)
 			return v, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
 		},
-		confirmedLeak: func(context.Context) *metav1.Time { return s.Status.AtProvider.RotationLeakedAt },
+		leakBeforeIssue: func(context.Context) time.Time { return timeOf(s.Status.AtProvider.RotationLeakedAt) },
 		Earlier: func(ctx context.Context, kvVersion int64) (string, error) {
 			earlier := s.DeepCopy()
 			earlier.Status.AtProvider.Version = kvVersion
@@ -190,5 +250,64 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 
 func versionOf(s *openbaov1alpha1.BaoSecret) v1alpha1.CredentialVersion {
 	v := s.Status.AtProvider.KVVersion
-	return v1alpha1.CredentialVersion{KV: v, ID: fmt.Sprintf("openbao/%s/%d/%d", s.GetUID(), cmp.Or(v.CreatedTime, &metav1.Time{}).Unix(), v.Version)}
+	return v1alpha1.CredentialVersion{KV: v, ID: fmt.Sprintf("openbao/%s/%d/%d", s.GetUID(), timeOf(v.CreatedTime).Unix(), v.Version)}
 }
+
+// proven reports whether the current credential has logged in before.
+func (f *Facts) proven() bool {
+	_, login := f.Role(f.Credential.Login)
+	return login.Role != nil && login.RoleRow != nil && login.RoleRow.CredentialVersion == f.Credential.Version.ID
+}
+
+// delivered reports whether this reconcile has found the current credential in the Secret.
+func (f *Facts) delivered() bool {
+	return f.Verification != nil && f.Verification.secretWorks() && f.Credential.Issued()
+}
+
+// leakedAt returns the last leak that a user has reported in the spec, or that the status has, or zero.
+func (s spec) leakedAt() time.Time {
+	if s.SecondLogin == nil {
+		return time.Time{}
+	}
+	return slices.MaxFunc([]time.Time{timeOf(s.SecondLogin.LeakedAt), timeOf(s.status.LeakedAt)}, time.Time.Compare).Truncate(time.Second)
+}
+
+// handledLeak returns the last leak for which both roles were revoked, or nil.
+func (f *Facts) handledLeak() *metav1.Time {
+	if row := f.Server.RoleRow; row != nil && row.LeakedAt != nil {
+		return statusTime(*row.LeakedAt)
+	}
+	return nil
+}
+
+// A transition is the next step that ends access.
+type transition int
+
+const (
+	none transition = iota
+	// revokeLeaked revokes both roles.
+	revokeLeaked
+	// supersede stores or shortens the deadline of the previous login.
+	supersede
+	// revokePrevious ends the overlap.
+	revokePrevious
+)
+
+// next returns the transition that is due. The first case that matches applies.
+func (f *Facts) next(mg setup.Object) transition {
+	switch {
+	case !f.owns(f.Server) || errors.Is(f.Blocked, postgresql.ErrRestoredCopy): // The object must not change the roles.
+		return none
+	case specOf(mg).leakedAt().After(timeOf(f.handledLeak())):
+		return revokeLeaked
+	case f.previous == nil || !f.owns(f.previous.server):
+		return none
+	}
+	return f.previous.next(f.delivered(), IsTrue(mg, v1alpha1.TypeLoginVerified))
+}
+
+// MustEndAccess reports whether EndAccess has something to do. The facts can be incomplete.
+func (f *Facts) MustEndAccess(mg setup.Object) bool { return f.next(mg) != none }
+
+// Leaked reports whether both roles must be revoked for a leak.
+func (f *Facts) Leaked(mg setup.Object) bool { return f.next(mg) == revokeLeaked }

@@ -17,6 +17,7 @@ import (
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
@@ -129,7 +130,8 @@ func TestSecretVersion(t *testing.T) {
 	if err != nil || first.Version.ID == "secret/"+version {
 		t.Fatalf("want a new version, got %q and error %v", version, err)
 	}
-	if c, err := e.Credential(t.Context(), newDatabase(), map[string]string{"secret/" + version: "shop"}); err != nil || !c.Issued() {
+	recorded := &postgresql.Facts{RoleRow: &postgresql.RegistryRow{Name: "shop", CredentialVersion: "secret/" + version}}
+	if c, err := e.Credential(t.Context(), newDatabase(), recorded); err != nil || !c.Issued() {
 		t.Errorf("want no read of a recorded version, got message %q and error %v", c.Missing, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
@@ -35,6 +36,9 @@ const (
 	// podsPerPage limits the memory for a list. The provider does not cache Pods.
 	podsPerPage = 100
 )
+
+// reasonPreviousInUse is the reason of the event for a previous login that is overdue.
+const reasonPreviousInUse event.Reason = "PreviousLoginInUse"
 
 // A previousLogin has the facts of the role of the previous credential.
 type previousLogin struct {
@@ -101,6 +105,34 @@ func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 	guaranteed := cmp.Or(s.KeptUntil, s.ValidUntil).Sub(p.start) // The login works for at least this long.
 	s.Overdue = p.used && p.superseded && p.server.Time.Sub(p.start) >= guaranteed/2
 	return &s
+}
+
+// next returns the transition that is due, by the clock of the server. The first case that matches applies.
+// delivered says whether the Secret has the current credential, and loginVerified whether the status says so.
+func (p *previousLogin) next(delivered, loginVerified bool) transition {
+	overlap, now := p.status(delivered), p.server.Time
+	minOverlapOver := overlap.KeptUntil != nil && !overlap.KeptUntil.After(now)
+	switch {
+	case !p.server.Role.Login: // A session has survived a revocation, and must not get an overlap.
+		return revokePrevious
+	case overlap.ValidUntil == nil: // The overlap has not begun.
+		return none
+	case !overlap.ValidUntil.After(now), minOverlapOver && p.unused && loginVerified:
+		return revokePrevious
+	case !p.superseded || overlap.ValidUntil.Unix() != p.server.Role.ValidUntil.Unix(): // The server lacks the deadline.
+		return supersede
+	}
+	return none
+}
+
+// report writes the login into the status, and sends an event when it becomes overdue.
+func (p *previousLogin) report(mg setup.Object, recorder event.Recorder, delivered bool) {
+	status := specOf(mg).status
+	wasOverdue := status.PreviousLogin != nil && status.PreviousLogin.Overdue
+	status.PreviousLogin = p.status(delivered)
+	if status.PreviousLogin.Overdue && !wasOverdue {
+		recorder.Event(mg, event.Event{Type: event.TypeWarning, Reason: reasonPreviousInUse, Message: status.PreviousLogin.Summary()})
+	}
 }
 
 // findUsers reads the Pods and the sessions. It only logs errors, so that they delay no deadline.

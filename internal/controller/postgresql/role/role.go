@@ -3,7 +3,7 @@
 // The registry is the table on the server that records the owner of each role and database.
 //
 // This file has the data of a reconcile, in the order of their use: the spec, a Client, the Facts that
-// it reads, and the Plan that follows from them. The states of a credential are in lifecycle.go.
+// it reads, and the Plan that follows from them. The states of a credential are in credential.go.
 package role
 
 import (
@@ -22,6 +22,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -150,18 +151,19 @@ func (f *Facts) Registered(row *postgresql.RegistryRow) bool {
 	return row != nil && row.Owner == f.Reservation.Owner && row.State == postgresql.StateCreated && row.DeletionPolicy == f.Reservation.DeletionPolicy
 }
 
+// owns reports whether a role is registered for the object. Other roles are adopted first.
+func (f *Facts) owns(server *postgresql.Facts) bool {
+	return server != nil && server.RoleRow != nil && server.RoleRow.Owner == f.Reservation.Owner
+}
+
 // Reservation returns the owner of the object, and what an administrator allows that owner.
 func (c *Client) Reservation(ctx context.Context, mg setup.Object, server *postgresql.Facts) (postgresql.Reservation, error) {
 	id, err := c.Owners.Of(ctx, mg, specOf(mg).kind)
 	if err != nil {
 		return postgresql.Reservation{}, err
 	}
-	rules := postgresql.AdoptionRules{ControlPlanes: commonv1alpha1.Adopted(c.Config.Server.Adoptions, commonv1alpha1.AdoptionFromControlPlane)}
-	for _, a := range c.Config.Server.Adoptions {
-		rules.Adoptions = append(rules.Adoptions, postgresql.Adoption{Database: a.Database, From: a.From, To: a.To, Recreate: a.Recreate})
-	}
-	adoptsRetained := len(commonv1alpha1.Adopted(c.Config.Server.Adoptions, commonv1alpha1.AdoptionFromRetained)) > 0
-	if adoptsRetained && server.Retained() && id.Namespace != "" {
+	rules := c.Config.AdoptionRules
+	if c.Config.AdoptsRetained && server.Retained() && id.Namespace != "" {
 		rules.RetainedSince, err = connect.NamespaceCreationTime(ctx, c.Live, id.Namespace)
 	}
 	return postgresql.Reservation{
@@ -328,7 +330,10 @@ func (p *Plan) AddReady(steps ...xpv2.ConditionType) {
 
 // Report writes the verification and the conditions into the status, and returns the observation.
 func (c *Client) Report(mg setup.Object, f *Facts, p *Plan) managed.ExternalObservation {
-	c.reportCredentials(mg, f)
+	reportVerification(mg, f)
+	if f.previous != nil {
+		f.previous.report(mg, c.Recorder, f.delivered())
+	}
 	setup.Mark(mg, p.Conditions...)
 	for _, w := range p.Warnings {
 		setup.Report(mg, c.Recorder, w)
@@ -374,3 +379,9 @@ func IsTrue(o resource.Conditioned, t xpv2.ConditionType) bool {
 func Errorf(r xpv2.ConditionReason, format string, args ...any) error {
 	return connect.WithReason(fmt.Errorf(format, args...), r)
 }
+
+// statusTime returns a time with the precision of a status.
+func statusTime(t time.Time) *metav1.Time { return &metav1.Time{Time: t.Truncate(time.Second)} }
+
+// timeOf returns the time of an optional field, or zero.
+func timeOf(t *metav1.Time) time.Time { return ptr.Deref(t, metav1.Time{}).Time }

@@ -202,6 +202,24 @@ func (c *Client) verifyEndpoint(ctx context.Context, mg setup.Object, user postg
 	}
 }
 
+// reportVerification writes into the status which credential and which Secret have logged in.
+func reportVerification(mg setup.Object, f *Facts) {
+	v, status := f.Verification, specOf(mg).status
+	if v == nil || v.PasswordRejected || v.withheld {
+		return
+	}
+	changed := f.Credential.Issued() && status.CredentialVersion.ID != f.Credential.Version.ID
+	if f.Credential.Issued() { // Otherwise, the last version that logged in stays.
+		status.CredentialVersion, status.Login = f.Credential.Version, f.Credential.Login
+	}
+	if v.secretWorks() {
+		status.LoginVerifiedSecret = v.SecretVersion
+		if changed || status.LoginVerifiedTime == nil || !IsTrue(mg, v1alpha1.TypeLoginVerified) {
+			status.LoginVerifiedTime = statusTime(f.Server.Time)
+		}
+	}
+}
+
 // SecretConflict returns a conflict if the Secret of the login check belongs to another composite.
 // External Secrets would overwrite a Secret without a controller. An object without a composite can
 // check any Secret of its namespace. A conflict is a result for the status, and err is a failed read.
