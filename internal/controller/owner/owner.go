@@ -86,29 +86,32 @@ func (r *Resolver) Of(ctx context.Context, o client.Object, gvk schema.GroupVers
 	return id, err
 }
 
+// A NotComposedError means that the controller of an object does not compose it, or does not exist.
+type NotComposedError struct{ error }
+
 // Composite returns the composite that controls an object, or nil if the object has no controller.
-// It fails like Of.
+// It fails like Of: with a NotComposedError, or with the error of a request.
 func Composite(ctx context.Context, live client.Reader, o client.Object, gvk schema.GroupVersionKind) (*unstructured.Unstructured, error) {
 	ref := metav1.GetControllerOf(o)
 	if ref == nil {
 		return nil, nil
 	}
 	if !canBeComposite(ref) {
-		return nil, fmt.Errorf("the controlling %s %q is not a composite: remove the owner reference", ref.Kind, ref.Name)
+		return nil, NotComposedError{fmt.Errorf("the controlling %s %q is not a composite: remove the owner reference", ref.Kind, ref.Name)}
 	}
 	found, err := compositeMetadata(ctx, live, o.GetNamespace(), ref)
 	if err != nil {
 		return nil, err
 	}
 	if found == nil {
-		return nil, fmt.Errorf("the controlling %s %q does not exist any more, so this object will be garbage collected", ref.Kind, ref.Name)
+		return nil, NotComposedError{fmt.Errorf("the controlling %s %q does not exist any more, so this object will be garbage collected", ref.Kind, ref.Name)}
 	}
 	c := &unstructured.Unstructured{}
 	if err := get(ctx, live, o.GetNamespace(), ref, c); err != nil {
 		return nil, err
 	}
 	if c.GetUID() != ref.UID || !listsResource(c, o, gvk) {
-		return nil, fmt.Errorf("the controlling %s %q does not compose this object: remove the owner reference", ref.Kind, ref.Name)
+		return nil, NotComposedError{fmt.Errorf("the controlling %s %q does not compose this object: remove the owner reference", ref.Kind, ref.Name)}
 	}
 	return c, nil
 }

@@ -80,13 +80,13 @@ func (c LoginChecker) hasPGLogin(ctx context.Context, login postgresql.Registere
 }
 
 // isOrphan reports whether the composite of a PGLogin no longer has it in resourceRefs, so that Crossplane cannot
-// remove it. owner.Composite fails then, and so does each reconcile. So only a failing PGLogin needs a request.
+// remove it. Each reconcile fails then, so only a failing PGLogin needs a request. A failed request proves nothing.
 func (c LoginChecker) isOrphan(ctx context.Context, l *v1alpha1.PGLogin) bool {
 	if !isActive(l) || l.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcileError {
 		return false
 	}
 	_, err := owner.Composite(ctx, c.Live, l, v1alpha1.PGLoginGroupVersionKind)
-	return err != nil
+	return errors.As(err, &owner.NotComposedError{})
 }
 
 // isUnlisted reports whether a database belongs to an active Tenant that does not list a login. A listed
