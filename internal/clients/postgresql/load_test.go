@@ -107,6 +107,33 @@ func TestDatabaseIsNeverPublic(t *testing.T) {
 	})
 }
 
+// TestObserveCost verifies that a poll neither plans its queries again nor reads the rows of other databases.
+func TestObserveCost(t *testing.T) {
+	on(t, ends, func(t *testing.T, pg *testServer) {
+		ctx := testContext(t)
+		i := open(t, pg.managers[admins], func(c *Config) { c.MaxConnections, c.RegistryDatabase = 1, "crowded_registry" })
+		c := reservation("crowded")
+		must(t, "ensure", ensure(ctx, i, c, testPassword))
+		pg.super(t, "crowded_registry", `INSERT INTO terdut_registry.object
+			SELECT (jsonb_populate_record(o, jsonb_build_object('name', o.name || n))).* FROM terdut_registry.object o, generate_series(1, 1000) n`, "ANALYZE")
+		must(t, "Observe", i.inRegistry(ctx, func(s *session) error {
+			return s.inTx(ctx, c.Database, func() error {
+				const rowsRead = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relname = 'object'"
+				var before, after, customPlans int
+				must(t, "count rows", s.scan(ctx, "", rowsRead, nil, &before))
+				_, err := s.facts(ctx, c.Names, noLock)
+				must(t, "count rows", s.scan(ctx, "", rowsRead, nil, &after))
+				must(t, "count plans", s.scan(ctx, "", "SELECT sum(custom_plans)::int FROM pg_prepared_statements", nil, &customPlans))
+				if read := after - before; read < 2 || read > 10 || customPlans > 0 {
+					t.Errorf("%d of 2002 registry rows were read and %d plans were not reused, want 2 to 10 and 0", read, customPlans)
+				}
+				return err
+			})
+		}))
+		must(t, "remove", remove(ctx, i, c))
+	})
+}
+
 // TestObserveStatements verifies the number of statements in an observation.
 func TestObserveStatements(t *testing.T) {
 	on(t, ends, func(t *testing.T, pg *testServer) {
