@@ -223,8 +223,7 @@ const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity
 		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
 			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
 	FROM ` + registryTable + ` o
-	WHERE kind IN ('database', 'role') AND name = ANY($1::text[] || $2::text) -- Without this line, the server reads all rows.
-		AND (kind = 'role' AND name = ANY($1) OR kind = 'database' AND name = $2)
+	WHERE kind = 'role' AND name = ANY($1) OR kind = 'database' AND name = $2
 	ORDER BY kind, name`
 
 // Values for the argument lock of facts.
