@@ -123,6 +123,11 @@ var explained = []struct {
 		tenant(`DatabaseReady False Conflict database "shop_orders" belongs to shop/orders (0f7d7a3e)`, "LoginVerified False Waiting"),
 		managed(pgGroup, "PGDatabase", `False Conflict database "shop_orders" belongs to shop/orders (0f7d7a3e)`),
 	}},
+	{"two composed resources with the same reason", "BaoSecret shop/orders-1a2b3c | Conflict | Failing | kubectl terdut adopt -n shop tenant/orders", []fixture{
+		tenant("CredentialReady False Conflict a text of the function"),
+		managed(pgGroup, "PGDatabase", "False Conflict the database is taken"),
+		managed(baoGroup, "BaoSecret", "False Conflict the path is taken"),
+	}},
 	{"PostgreSQL is down, for an administrator",
 		"ClusterProviderConfig default | InstanceUnreachable | Unknown | kubectl describe clusterproviderconfig.postgresql.terdut.ryuvia.com default", []fixture{
 			tenant("DatabaseReady Unknown InstanceUnreachable cannot connect to db.example.org:5432: connection refused", verified),

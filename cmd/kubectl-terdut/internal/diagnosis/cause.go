@@ -49,9 +49,11 @@ func rootCause(o *objects.Object) problem {
 		return own // Crossplane cannot compose it, so its composed resources are not the cause.
 	}
 	causes := composedCauses(o)
-	// A composite resource often copies the condition of a composed resource. Find the original.
+	// A composite resource often copies the reason of a composed resource. Find the original. Several
+	// can have this reason, so prefer the kinds from which the condition gets its reasons.
 	sameReason := slices.DeleteFunc(slices.Clone(causes), func(p problem) bool { return p.Reason != own.Reason })
-	if i := slices.IndexFunc(sameReason, func(p problem) bool { return p.Message == own.Message }); i >= 0 {
+	sources := o.Reasons().Includes[own.conditionType()]
+	if i := slices.IndexFunc(sameReason, func(p problem) bool { return slices.Contains(sources, p.object.Reasons()) }); i >= 0 {
 		return sameReason[i]
 	}
 	if len(sameReason) > 0 {
