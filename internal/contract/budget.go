@@ -4,7 +4,7 @@ package contract
 
 // readableValues returns the values that the rules need, except those above MaxValueBytes. It
 // reports whether their total size exceeds MaxTotalBytes. Each exceeded limit adds a violation.
-func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) (readable map[string][]byte, overBudget bool) {
+func (res *Result) readableValues(rules []Rule, data map[string][]byte) (readable map[string][]byte, overBudget bool) {
 	readable = map[string][]byte{}
 	total := 0
 	read := func(key string) {
@@ -13,7 +13,7 @@ func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) 
 			return
 		}
 		if len(value) > MaxValueBytes {
-			f.violation(key, RuleSize, ReasonValueTooLarge)
+			res.violation(key, RuleSize, ReasonValueTooLarge)
 			return
 		}
 		readable[key] = value
@@ -21,12 +21,12 @@ func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) 
 	}
 	for _, r := range rules {
 		read(r.Name)
-		if key := privateKeyName(r.Rule); key != "" {
+		if key := privateKeyName(r); key != "" {
 			read(key)
 		}
 	}
 	if total > MaxTotalBytes {
-		f.violation("", RuleSize, ReasonEvaluationBudgetExceeded)
+		res.violation("", RuleSize, ReasonEvaluationBudgetExceeded)
 		return readable, true
 	}
 	return readable, false
@@ -34,15 +34,16 @@ func (f *findings) readableValues(rules []compiledRule, data map[string][]byte) 
 
 // patternsWithinBudget reports whether matching all patterns costs at most MaxPatternWork. If not,
 // it adds a violation and no pattern runs, so that their order does not matter.
-func (f *findings) patternsWithinBudget(rules []compiledRule, readable map[string][]byte) bool {
+func (res *Result) patternsWithinBudget(rules []Rule, readable map[string][]byte) bool {
 	work := int64(0)
 	for _, r := range rules {
-		if value, ok := readable[r.Name]; ok && r.pattern != nil {
-			work += r.size * int64(patternOverhead+len(value))
+		if value, ok := readable[r.Name]; ok {
+			size, _ := programSize(r.Pattern) // validateRules has parsed the pattern.
+			work += size * int64(patternOverhead+len(value))
 		}
 	}
 	if work > MaxPatternWork {
-		f.violation("", RulePattern, ReasonEvaluationBudgetExceeded)
+		res.violation("", RulePattern, ReasonEvaluationBudgetExceeded)
 		return false
 	}
 	return true

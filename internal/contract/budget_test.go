@@ -77,9 +77,6 @@ func TestBudget(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := Evaluate(tc.rules, tc.data, testNow)
-			if tc.want == nil {
-				tc.want = []Violation{}
-			}
 			if diff := cmp.Diff(tc.want, got.Violations); diff != "" {
 				t.Errorf("Evaluate(...): -want, +got:\n%s", diff)
 			}
@@ -97,15 +94,15 @@ func TestPatternPrograms(t *testing.T) {
 	for i := range MaxRules {
 		rules = append(rules, Rule{Name: fmt.Sprintf("K%d", i), Pattern: strings.Repeat("(?:.{1000})", 90)})
 	}
-	spec := Spec{Secret: "s", Rules: rules}
-	got := spec.Check()
+	spec := specWith(rules)
+	got := spec.Check(nil)
 	if diff := cmp.Diff([]Violation{{Key: "", Rule: RulePattern, Reason: ReasonEvaluationBudgetExceeded}}, got.Violations); diff != "" || got.SpecValid {
 		t.Errorf("Check(): -want, +got:\n%s", diff)
 	}
 	allocated := testing.Benchmark(func(b *testing.B) {
 		b.ReportAllocs()
 		for range b.N {
-			spec.Check()
+			spec.Check(nil)
 		}
 	}).AllocedBytesPerOp()
 	if allocated > 32<<20 {

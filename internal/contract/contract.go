@@ -3,8 +3,8 @@
 // It is the only code that reads the values of these Secrets. It is pure: no logger, no client and
 // no clock. The linter and a test enforce this.
 //
-// A Result cannot contain a value. It has only numbers, expiry times of certificates, constants,
-// and key names from the rules. Parser errors are dropped, because they can quote a value. A result
+// A Result cannot contain a value. It has only the validity times of certificates, constants, and
+// key names from the rules. Parser errors are dropped, because they can quote a value. A result
 // still reveals whether a value matches a rule. Therefore the caller must check first that the
 // author of the contract is allowed to read the Secret.
 //
@@ -14,6 +14,7 @@ package contract
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"time"
 
@@ -39,9 +40,6 @@ const (
 	// MaxPatternWork limits the CPU time of all patterns. The work of a pattern is the number of its
 	// compiled instructions times the length of the value, plus a fixed amount for compiling it.
 	MaxPatternWork = 64 << 20
-
-	// MaxFindings is the maximum length of each list in a result. The counts are not limited.
-	MaxFindings = 64
 )
 
 // Formats of values. The default is FormatNone.
@@ -77,173 +75,116 @@ type (
 // ReasonNone means that a check found nothing. The other reasons are generated.
 const ReasonNone Reason = ""
 
-// A Certificate is the expiry time of the certificates in one value.
-type Certificate struct {
-	Key string `json:"key"`
-
-	// NotAfter is the earliest expiry time in a chain, or the latest one in a CA bundle.
-	NotAfter time.Time `json:"notAfter"`
-}
-
-// A Result is the outcome of an evaluation. Its lists are sorted, never nil, and limited to
-// MaxFindings items.
+// A Result is the outcome of an evaluation. Its lists are sorted.
 type Result struct {
 	// SpecValid reports whether the rules are valid. If not, all Violations are about the rules.
-	SpecValid bool `json:"specValid"`
+	SpecValid bool
 
-	// Valid reports whether there are no Violations.
-	Valid bool `json:"valid"`
-
-	// Missing has the names of required keys that do not exist. They are among the Violations too.
-	Missing []string `json:"missing"`
-
-	Violations []Violation `json:"violations"`
+	Violations []Violation
 
 	// Warnings do not make the result invalid.
-	Warnings []Violation `json:"warnings"`
+	Warnings []Violation
 
-	Certificates []Certificate `json:"certificates"`
-
-	MissingCount   int `json:"missingCount"`
-	ViolationCount int `json:"violationCount"`
-	WarningCount   int `json:"warningCount"`
-
-	// Truncated reports whether a list is shorter than its count.
-	Truncated bool `json:"truncated"`
+	// Certificates has the earliest expiry time of each chain, and the latest one of each CA bundle.
+	Certificates []v1alpha1.CertificateStatus
 
 	// NextChange is the next time at which the same rules and data can have another result, because
 	// a certificate becomes valid, expires soon or expires. Zero means never.
-	NextChange time.Time `json:"nextChange,omitzero"`
+	NextChange time.Time
 }
 
 // Reason returns the most important reason of the result.
-func (r Result) Reason() Reason {
+func (res Result) Reason() Reason {
 	switch {
-	case r.Valid:
+	case len(res.Violations) == 0:
 		return ReasonRulesSatisfied
-	case !r.SpecValid:
+	case !res.SpecValid:
 		return ReasonInvalidSpec
-	case slices.ContainsFunc(r.Violations, func(v Violation) bool { return v.Reason == ReasonEvaluationBudgetExceeded }):
+	case slices.ContainsFunc(res.Violations, func(v Violation) bool { return v.Reason == ReasonEvaluationBudgetExceeded }):
 		return ReasonEvaluationBudgetExceeded
-	case r.MissingCount > 0:
+	case len(res.Missing()) > 0:
 		return ReasonMissingRequiredKey
-	case len(r.Violations) > 0:
-		return r.Violations[0].Reason
 	}
-	return ReasonNone
+	return res.Violations[0].Reason
+}
+
+// Missing returns the names of required keys that do not exist.
+func (res Result) Missing() []string {
+	var keys []string
+	for _, v := range res.Violations {
+		if v.Reason == ReasonMissingRequiredKey {
+			keys = append(keys, v.Key)
+		}
+	}
+	return keys
 }
 
 // Evaluate validates data at the given time, which matters for certificates only. It does not
 // change or keep its arguments. The result does not depend on the order of the rules.
 func Evaluate(rules []Rule, data map[string][]byte, now time.Time) Result {
-	compiled, f := compile(rules)
-	if f.specInvalid {
-		return f.result()
+	res := validateRules(rules)
+	if !res.SpecValid {
+		return res.sorted()
 	}
 
 	// Values and patterns that would cost too much are reported as violations, and are not checked.
-	readable, overBudget := f.readableValues(compiled, data)
-	matchPatterns := !overBudget && f.patternsWithinBudget(compiled, readable)
-	for _, r := range compiled {
-		if _, ok := data[r.Name]; !ok {
-			if r.IsRequired() {
-				f.violation(r.Name, RuleRequired, ReasonMissingRequiredKey)
-			}
-			continue
+	readable, overBudget := res.readableValues(rules, data)
+	matchPatterns := !overBudget && res.patternsWithinBudget(rules, readable)
+	for _, r := range rules {
+		if _, exists := data[r.Name]; !exists && r.IsRequired() {
+			res.violation(r.Name, RuleRequired, ReasonMissingRequiredKey)
 		}
 		if value, ok := readable[r.Name]; ok && !overBudget {
-			f.checkValue(r, value, matchPatterns)
+			res.checkValue(r, value, matchPatterns)
 			if r.Format == FormatTLS {
-				f.checkTLS(r.Rule, value, readable, data, now)
+				res.checkTLS(r, readable, data, now)
 			}
 		}
 	}
-	return f.result()
+	return res.sorted()
 }
 
 // checkValue applies a rule to its value. If a value must not be empty but is, it reports only
 // that.
-func (f *findings) checkValue(r compiledRule, value []byte, matchPatterns bool) {
-	if len(value) == 0 && nonEmpty(r.Rule) {
-		f.violation(r.Name, RuleNonEmpty, ReasonEmptyValue)
+func (res *Result) checkValue(r Rule, value []byte, matchPatterns bool) {
+	if len(value) == 0 && nonEmpty(r) {
+		res.violation(r.Name, RuleNonEmpty, ReasonEmptyValue)
 		return
 	}
 	if r.MinLength != nil && int64(len(value)) < int64(*r.MinLength) {
-		f.violation(r.Name, RuleMinLength, ReasonTooShort)
+		res.violation(r.Name, RuleMinLength, ReasonTooShort)
 	}
 	if r.MaxLength != nil && int64(len(value)) > int64(*r.MaxLength) {
-		f.violation(r.Name, RuleMaxLength, ReasonTooLong)
+		res.violation(r.Name, RuleMaxLength, ReasonTooLong)
 	}
-	if r.pattern != nil && matchPatterns && !r.pattern.Match(value) {
-		f.violation(r.Name, RulePattern, ReasonPatternMismatch)
-	}
-	if reason := checkFormat(r.Format, value); reason != ReasonNone {
-		f.violation(r.Name, RuleFormat, reason)
-	}
-	if r.PlainText {
-		f.checkPlainText(r.Rule, value)
-	}
-}
-
-// findings collects the results of the checks of one evaluation.
-type findings struct {
-	specInvalid  bool
-	violations   []Violation
-	warnings     []Violation
-	certificates []Certificate
-	nextChange   time.Time
-}
-
-func (f *findings) violation(key string, rule string, reason Reason) {
-	f.violations = append(f.violations, Violation{Key: key, Rule: rule, Reason: reason})
-}
-
-func (f *findings) warning(key string, rule string, reason Reason) {
-	f.warnings = append(f.warnings, Violation{Key: key, Rule: rule, Reason: reason})
-}
-
-// specViolation adds a violation of the contract itself.
-func (f *findings) specViolation(key string, rule string, reason Reason) {
-	f.specInvalid = true
-	f.violation(key, rule, reason)
-}
-
-// requireInSpec adds a violation of the contract itself, unless its field is valid.
-func (f *findings) requireInSpec(key, field string, valid bool) {
-	if !valid {
-		f.specViolation(key, field, ReasonInvalidSpec)
-	}
-}
-
-func (f *findings) result() Result {
-	r := Result{SpecValid: !f.specInvalid, NextChange: f.nextChange, Certificates: append([]Certificate{}, f.certificates...)}
-	slices.SortFunc(r.Certificates, func(a, b Certificate) int { return cmp.Compare(a.Key, b.Key) })
-
-	r.Violations, r.Warnings = sorted(f.violations), sorted(f.warnings)
-	r.Valid = len(r.Violations) == 0
-	r.Missing = []string{}
-	for _, v := range r.Violations {
-		if v.Reason == ReasonMissingRequiredKey {
-			r.Missing = append(r.Missing, v.Key)
+	if r.Pattern != "" && matchPatterns {
+		if matches, _ := regexp.Match(r.Pattern, value); !matches { // validateRules has parsed the pattern.
+			res.violation(r.Name, RulePattern, ReasonPatternMismatch)
 		}
 	}
-
-	r.MissingCount, r.ViolationCount, r.WarningCount = len(r.Missing), len(r.Violations), len(r.Warnings)
-	r.Truncated = max(r.MissingCount, r.ViolationCount, r.WarningCount, len(r.Certificates)) > MaxFindings
-	r.Missing, r.Violations = truncate(r.Missing), truncate(r.Violations)
-	r.Warnings, r.Certificates = truncate(r.Warnings), truncate(r.Certificates)
-	return r
+	if reason := checkFormat(r.Format, value); reason != ReasonNone {
+		res.violation(r.Name, RuleFormat, reason)
+	}
+	if r.PlainText {
+		res.checkPlainText(r, value)
+	}
 }
 
-// sorted returns findings without duplicates, in a stable order.
-func sorted(v []Violation) []Violation {
-	v = append([]Violation{}, v...)
-	slices.SortFunc(v, func(a, b Violation) int {
+func (res *Result) violation(key string, rule string, reason Reason) {
+	res.Violations = append(res.Violations, Violation{Key: key, Rule: rule, Reason: reason})
+}
+
+func (res *Result) warning(key string, rule string, reason Reason) {
+	res.Warnings = append(res.Warnings, Violation{Key: key, Rule: rule, Reason: reason})
+}
+
+// sorted returns the result with sorted lists without duplicates.
+func (res Result) sorted() Result {
+	byKey := func(a, b Violation) int {
 		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Reason, b.Reason))
-	})
-	return slices.Compact(v)
-}
-
-func truncate[T any](list []T) []T {
-	return slices.Clip(list[:min(len(list), MaxFindings)])
+	}
+	res.Violations = slices.Compact(slices.SortedFunc(slices.Values(res.Violations), byKey))
+	res.Warnings = slices.Compact(slices.SortedFunc(slices.Values(res.Warnings), byKey))
+	slices.SortFunc(res.Certificates, func(a, b v1alpha1.CertificateStatus) int { return cmp.Compare(a.Key, b.Key) })
+	return res
 }

@@ -2,8 +2,7 @@ package contract
 
 import (
 	"bytes"
-	"encoding/json"
-	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -114,17 +113,14 @@ func TestEvaluate(t *testing.T) {
 			}
 			got := Evaluate([]Rule{tc.rule}, data, testNow)
 
-			if tc.want == nil {
-				tc.want = []Violation{}
-			}
 			if diff := cmp.Diff(tc.want, got.Violations); diff != "" {
 				t.Errorf("Evaluate(...): -want violations, +got:\n%s", diff)
 			}
-			if !got.SpecValid || got.Valid != (len(tc.want) == 0) || got.ViolationCount != len(tc.want) {
-				t.Errorf("Evaluate(...): flags and counts do not match the violations: %+v", got)
+			if !got.SpecValid || (got.Reason() == ReasonRulesSatisfied) != (len(tc.want) == 0) {
+				t.Errorf("Evaluate(...): SpecValid or the reason does not match the violations: %+v", got)
 			}
-			if wantMissing := len(tc.want) > 0 && tc.want[0].Reason == ReasonMissingRequiredKey; (got.MissingCount == 1) != wantMissing {
-				t.Errorf("Evaluate(...): want missing %t, got %v", wantMissing, got.Missing)
+			if wantMissing := len(tc.want) > 0 && tc.want[0].Reason == ReasonMissingRequiredKey; (len(got.Missing()) == 1) != wantMissing {
+				t.Errorf("Evaluate(...): want missing %t, got %v", wantMissing, got.Missing())
 			}
 		})
 	}
@@ -133,50 +129,35 @@ func TestEvaluate(t *testing.T) {
 // TestNilValueExists verifies that a key with a nil value exists.
 func TestNilValueExists(t *testing.T) {
 	got := Evaluate([]Rule{{Name: "K", NonEmpty: ptr(false)}}, map[string][]byte{"K": nil}, testNow)
-	if !got.Valid {
+	if len(got.Violations) > 0 {
 		t.Errorf("Evaluate(...): want valid, got %+v", got)
 	}
 }
 
-// TestResultJSON verifies the JSON format, which is part of the API. It must not depend on the
-// order of rules.
-func TestResultJSON(t *testing.T) {
+// TestResultIsSorted verifies that the result does not depend on the order of the rules.
+func TestResultIsSorted(t *testing.T) {
 	rules := []Rule{
 		{Name: "b", Format: FormatJSON, MinLength: ptr(int32(9))}, {Name: "z"}, {Name: "a"}, {Name: "c", PlainText: true}, {Name: "d", PlainText: true},
 	}
 	data := map[string][]byte{"b": []byte("{"), "c": []byte("pw\n"), "d": []byte("cHc=")}
-	want := `{"specValid":true,"valid":false,"missing":["a","z"],"violations":[` +
-		`{"key":"a","rule":"required","reason":"MissingRequiredKey"},` +
-		`{"key":"b","rule":"format","reason":"InvalidJSON"},` +
-		`{"key":"b","rule":"minLength","reason":"TooShort"},` +
-		`{"key":"c","rule":"plainText","reason":"TrailingNewline"},` +
-		`{"key":"z","rule":"required","reason":"MissingRequiredKey"}],` +
-		`"warnings":[{"key":"d","rule":"plainText","reason":"DoubleBase64"}],"certificates":[],` +
-		`"missingCount":2,"violationCount":5,"warningCount":1,"truncated":false}`
-	for i := range rules {
-		turned := append(append([]Rule{}, rules[i:]...), rules[:i]...)
-		got, err := json.Marshal(Evaluate(turned, data, testNow))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(want, string(got)); diff != "" {
-			t.Fatalf("Evaluate(...): -want JSON, +got:\n%s", diff)
-		}
+	want := Result{
+		SpecValid: true,
+		Violations: []Violation{
+			{Key: "a", Rule: "required", Reason: "MissingRequiredKey"},
+			{Key: "b", Rule: "format", Reason: "InvalidJSON"},
+			{Key: "b", Rule: "minLength", Reason: "TooShort"},
+			{Key: "c", Rule: "plainText", Reason: "TrailingNewline"},
+			{Key: "z", Rule: "required", Reason: "MissingRequiredKey"},
+		},
+		Warnings: []Violation{{Key: "d", Rule: "plainText", Reason: "DoubleBase64"}},
 	}
-}
-
-func TestTruncation(t *testing.T) {
-	for _, n := range []int{MaxFindings, MaxFindings + 1, MaxRules} {
-		var rules []Rule
-		for i := range n {
-			rules = append(rules, Rule{Name: fmt.Sprintf("K%03d", i)})
+	for i := range rules {
+		got := Evaluate(slices.Concat(rules[i:], rules[:i]), data, testNow)
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Fatalf("Evaluate(...): -want, +got:\n%s", diff)
 		}
-		got := Evaluate(rules, nil, testNow)
-		if got.MissingCount != n || got.ViolationCount != n || got.Truncated != (n > MaxFindings) {
-			t.Errorf("%d findings: got %d missing, %d violations, truncated %t", n, got.MissingCount, got.ViolationCount, got.Truncated)
-		}
-		if len(got.Missing) != MaxFindings || len(got.Violations) != MaxFindings || got.Missing[63] != "K063" {
-			t.Errorf("%d findings: want the first %d, got %d missing and %d violations", n, MaxFindings, len(got.Missing), len(got.Violations))
+		if diff := cmp.Diff([]string{"a", "z"}, got.Missing()); diff != "" {
+			t.Fatalf("Missing(): -want, +got:\n%s", diff)
 		}
 	}
 }

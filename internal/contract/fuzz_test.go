@@ -90,21 +90,15 @@ func FuzzEvaluate(f *testing.F) {
 // assertShape verifies that a result is consistent.
 func assertShape(t *testing.T, r Result) {
 	t.Helper()
-	if r.Missing == nil || r.Violations == nil || r.Warnings == nil || r.Certificates == nil {
-		t.Error("a list is nil")
+	if !r.SpecValid && len(r.Violations) == 0 {
+		t.Error("the rules are invalid without a violation")
 	}
-	if len(r.Missing) > MaxFindings || len(r.Violations) > MaxFindings || len(r.Warnings) > MaxFindings || len(r.Certificates) > MaxFindings {
-		t.Error("a list is too long")
-	}
-	if r.Valid != (r.ViolationCount == 0) || r.Valid && !r.SpecValid || r.ViolationCount < r.MissingCount {
-		t.Error("flags and counts do not match")
-	}
-	if !slices.IsSorted(r.Missing) || !slices.IsSortedFunc(r.Violations, func(a, b Violation) int {
+	if !slices.IsSorted(r.Missing()) || !slices.IsSortedFunc(r.Violations, func(a, b Violation) int {
 		return strings.Compare(fmt.Sprint(a.Key, "\x00", a.Rule, "\x00", a.Reason), fmt.Sprint(b.Key, "\x00", b.Rule, "\x00", b.Reason))
 	}) {
 		t.Error("a list is not sorted")
 	}
-	if !r.SpecValid && (r.MissingCount > 0 || r.WarningCount > 0 || len(r.Certificates) > 0) {
+	if !r.SpecValid && (len(r.Missing()) > 0 || len(r.Warnings) > 0 || len(r.Certificates) > 0) {
 		t.Error("the data was read although the rules are invalid")
 	}
 }
@@ -142,7 +136,7 @@ func BenchmarkEvaluate1000(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		for range 1000 {
-			if !Evaluate(rules, data, testNow).Valid {
+			if len(Evaluate(rules, data, testNow).Violations) > 0 {
 				b.Fatal("want a valid result")
 			}
 		}

@@ -26,15 +26,13 @@ const sentinel = "Sentinel-7f3A/ö\"<&%zz"
 // you add a field, make sure that this is true for it, and add it here.
 func TestTypesCannotHoldAValue(t *testing.T) {
 	want := map[string]string{
-		"SpecValid": "bool", "Valid": "bool", "Truncated": "bool",
-		"Missing":        "[]string",
+		"SpecValid":      "bool",
 		"Violations":     "[]v1alpha1.Finding",
 		"Violations.Key": "string", "Violations.Rule": "string", "Violations.Reason": "v2.ConditionReason",
 		"Warnings":     "[]v1alpha1.Finding",
 		"Warnings.Key": "string", "Warnings.Rule": "string", "Warnings.Reason": "v2.ConditionReason",
-		"Certificates":     "[]contract.Certificate",
-		"Certificates.Key": "string", "Certificates.NotAfter": "time.Time",
-		"MissingCount": "int", "ViolationCount": "int", "WarningCount": "int",
+		"Certificates":     "[]v1alpha1.CertificateStatus",
+		"Certificates.Key": "string", "Certificates.NotAfter": "v1.Time",
 		"NextChange": "time.Time",
 	}
 	got := map[string]string{}
@@ -124,7 +122,7 @@ func assertSafe(t *testing.T, r Result, rules []Rule) {
 			allowed[key] = true
 		}
 	}
-	keys := slices.Clone(r.Missing)
+	keys := r.Missing()
 	for _, v := range append(slices.Clone(r.Violations), r.Warnings...) {
 		keys = append(keys, v.Key)
 		_, known := reasons.SecretCheck.Find("", string(v.Reason))

@@ -2,7 +2,6 @@ package contract
 
 import (
 	"maps"
-	"regexp"
 	"regexp/syntax"
 	"slices"
 	"strconv"
@@ -11,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// This file validates the rules of a contract and compiles their patterns, before any data is read.
+// This file validates the rules of a contract before any data is read.
 
 const (
 	// maxVariableLength is the maximum length of the name of an environment variable.
@@ -24,36 +23,20 @@ const (
 // Types of rules: the field of the contract that a finding is about. RuleSize, the limit for the size
 // of values, has no field.
 const (
-	RuleName                = "name"
-	RuleEnvName             = "envName"
-	RuleRequired            = "required"
-	RuleNonEmpty            = "nonEmpty"
-	RuleMinLength           = "minLength"
-	RuleMaxLength           = "maxLength"
-	RulePattern             = "pattern"
-	RuleFormat              = "format"
-	RulePlainText           = "plainText"
-	RuleTLS                 = "tls"
-	RuleSize                = "size"
-	RuleRequiredKeys        = "requiredKeys"
-	RuleSecretRef           = "secretRef"
-	RuleExternalSecretRef   = "externalSecretRef"
-	RuleWorkloadRefs        = "workloadRefs"
-	RuleInjection           = "injection"
-	RuleRestartOnChange     = "rotation.restartOnChange"
-	RuleMaxAge              = "rotation.maxAge"
-	RuleRotatedAtAnnotation = "rotation.rotatedAtAnnotation"
-	RulePolicy              = "policy"
+	RuleName         = "name"
+	RuleEnvName      = "envName"
+	RuleRequired     = "required"
+	RuleNonEmpty     = "nonEmpty"
+	RuleMinLength    = "minLength"
+	RuleMaxLength    = "maxLength"
+	RulePattern      = "pattern"
+	RuleFormat       = "format"
+	RulePlainText    = "plainText"
+	RuleTLS          = "tls"
+	RuleSize         = "size"
+	RuleRequiredKeys = "requiredKeys"
+	RulePolicy       = "policy"
 )
-
-// A compiledRule is a valid rule.
-type compiledRule struct {
-	Rule
-
-	pattern *regexp.Regexp
-	// size is the estimated number of instructions of the compiled pattern.
-	size int64
-}
 
 func nonEmpty(r Rule) bool { return r.NonEmpty == nil || *r.NonEmpty }
 
@@ -74,13 +57,12 @@ func RuleTypes(rules []Rule) []string {
 	return slices.Sorted(maps.Keys(used))
 }
 
-// compile returns the rules with their compiled patterns. Do not use them if the findings report an
-// invalid spec.
-func compile(rules []Rule) ([]compiledRule, *findings) {
-	f := &findings{}
+// validateRules returns the violations in the rules themselves. It does not compile patterns.
+func validateRules(rules []Rule) *Result {
+	res := &Result{SpecValid: true}
 	if len(rules) == 0 || len(rules) > MaxRules {
-		f.specViolation("", RuleRequiredKeys, ReasonInvalidSpec)
-		return nil, f
+		res.specViolation("", RuleRequiredKeys, ReasonInvalidSpec)
+		return res
 	}
 
 	nameCount, variableCount := map[string]int{}, map[string]int{}
@@ -89,62 +71,42 @@ func compile(rules []Rule) ([]compiledRule, *findings) {
 		variableCount[r.Variable()]++
 	}
 
-	compiled := make([]compiledRule, 0, len(rules))
 	work := int64(0)
 	for i, r := range rules {
 		key := r.Name // Violations name the rule by this key.
 		if !ValidKey(key) {
 			key = "requiredKeys[" + strconv.Itoa(i) + "]"
 		}
-		f.requireInSpec(key, RuleName, ValidKey(r.Name) && nameCount[r.Name] == 1)
-		if r.EnvName != "" {
-			f.requireInSpec(key, RuleEnvName, PortableVariable(r.EnvName) && variableCount[r.EnvName] == 1)
-		}
-		f.validateConstraints(key, r)
+		res.requireInSpec(key, RuleName, ValidKey(r.Name) && nameCount[r.Name] == 1)
+		res.requireInSpec(key, RuleEnvName, r.EnvName == "" || (PortableVariable(r.EnvName) && variableCount[r.EnvName] == 1))
+		res.requireInSpec(key, RuleMinLength, r.MinLength == nil || *r.MinLength >= 0)
+		res.requireInSpec(key, RuleMaxLength, r.MaxLength == nil || *r.MaxLength >= 0)
+		res.requireInSpec(key, RuleMinLength, r.MinLength == nil || r.MaxLength == nil || *r.MinLength <= *r.MaxLength)
+		res.requireInSpec(key, RuleFormat, slices.Contains([]string{"", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS}, r.Format))
+		res.requireInSpec(key, RuleTLS, r.TLS == nil || (r.Format == FormatTLS && validTLS(r.TLS, r.Name)))
 
-		c := compiledRule{Rule: r}
-		if r.Pattern != "" {
-			size, ok := programSize(r.Pattern)
-			if !ok {
-				f.specViolation(key, RulePattern, ReasonInvalidPattern)
-			}
-			c.size = size
-			work += size * patternOverhead
+		size, ok := programSize(r.Pattern)
+		if !ok {
+			res.specViolation(key, RulePattern, ReasonInvalidPattern)
 		}
-		compiled = append(compiled, c)
+		work += size * patternOverhead
 	}
 	if work > MaxPatternWork {
-		f.specViolation("", RulePattern, ReasonEvaluationBudgetExceeded)
+		res.specViolation("", RulePattern, ReasonEvaluationBudgetExceeded)
 	}
-	if f.specInvalid {
-		return nil, f
-	}
-
-	// Compile only now, when the cost of all patterns is known to be within the limit.
-	for i, r := range compiled {
-		if r.Pattern == "" {
-			continue
-		}
-		p, err := regexp.Compile(r.Pattern)
-		if err != nil {
-			f.specViolation(r.Name, RulePattern, ReasonInvalidPattern)
-			continue
-		}
-		compiled[i].pattern = p
-	}
-	return compiled, f
+	return res
 }
 
-// validateConstraints validates the lengths, the format and the TLS options of a rule.
-func (f *findings) validateConstraints(key string, r Rule) {
-	f.requireInSpec(key, RuleMinLength, r.MinLength == nil || *r.MinLength >= 0)
-	f.requireInSpec(key, RuleMaxLength, r.MaxLength == nil || *r.MaxLength >= 0)
-	if r.MinLength != nil && r.MaxLength != nil {
-		f.requireInSpec(key, RuleMinLength, *r.MinLength <= *r.MaxLength)
-	}
-	f.requireInSpec(key, RuleFormat, slices.Contains([]string{"", FormatNone, FormatJSON, FormatURI, FormatPEM, FormatTLS}, r.Format))
-	if r.TLS != nil {
-		f.requireInSpec(key, RuleTLS, r.Format == FormatTLS && validTLS(r.TLS, r.Name))
+// specViolation adds a violation of the contract itself.
+func (res *Result) specViolation(key string, rule string, reason Reason) {
+	res.SpecValid = false
+	res.violation(key, rule, reason)
+}
+
+// requireInSpec adds a violation of the contract itself, unless its field is valid.
+func (res *Result) requireInSpec(key, field string, valid bool) {
+	if !valid {
+		res.specViolation(key, field, ReasonInvalidSpec)
 	}
 }
 
@@ -162,6 +124,9 @@ func PortableVariable(name string) bool {
 // short pattern such as (x{100}){10} can have a large program. It returns false if the pattern is
 // invalid or too long.
 func programSize(pattern string) (int64, bool) {
+	if pattern == "" {
+		return 0, true
+	}
 	if len(pattern) > MaxPatternBytes {
 		return 0, false
 	}

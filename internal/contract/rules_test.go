@@ -96,14 +96,11 @@ func TestInvalidSpec(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if tc.want == nil {
-				tc.want = []Violation{}
-			}
-			check := Spec{Secret: "s", Rules: tc.rules}.Check()
+			check := specWith(tc.rules).Check(nil)
 			if diff := cmp.Diff(tc.want, check.Violations); diff != "" {
 				t.Errorf("Check(): -want, +got:\n%s", diff)
 			}
-			if valid := len(tc.want) == 0; check.SpecValid != valid || check.Valid != valid {
+			if valid := len(tc.want) == 0; check.SpecValid != valid {
 				t.Errorf("Check(): want valid %t, got %+v", valid, check)
 			}
 			if len(tc.want) == 0 {

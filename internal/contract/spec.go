@@ -37,66 +37,35 @@ var workloadKinds = map[string][]string{
 	"argoproj.io/v1alpha1": {"Rollout"},
 }
 
-// A Spec is the flattened spec of a SecretContract, with its defaults set.
-type Spec struct {
-	// Secret is the name of the Secret.
-	Secret string
-
-	Rules []Rule
-
-	// ExternalSecret is the name of the ExternalSecret that must deliver the Secret, if any.
-	ExternalSecret string
-
-	// ExternalSecretAPIVersion must be one of SupportedExternalSecretVersions, such as
-	// external-secrets.io/v1.
-	ExternalSecretAPIVersion        string
-	SupportedExternalSecretVersions []string
-
-	Workloads []Workload
-
-	// InjectionMode is empty, Disabled or InjectionEnvVars. Other modes are not implemented.
-	InjectionMode string
-
-	// RestartOnChange restarts Workloads when the data of the Secret changes.
-	RestartOnChange bool
-
-	// MaxAge since the last rotation. Nil means no limit.
-	MaxAge *time.Duration
-
-	// RotatedAtAnnotation is the key of the annotation with the time of the last rotation.
-	RotatedAtAnnotation string
-
-	Policy v1alpha1.Policy
-}
-
 // DefaultRotatedAtAnnotation is the default annotation with the time of a Secret's last rotation.
 const DefaultRotatedAtAnnotation = "terdut.ryuvia.com/rotated-at"
 
-// NewSpec converts a contract. The versions are the supported API versions of External Secrets.
-func NewSpec(p v1alpha1.ContractParameters, versions []string) Spec {
-	s := Spec{
-		Secret: p.SecretRef.Name, Rules: p.RequiredKeys, Workloads: p.WorkloadRefs,
-		SupportedExternalSecretVersions: versions, RotatedAtAnnotation: DefaultRotatedAtAnnotation,
-	}
-	if ref := p.ExternalSecretRef; ref != nil {
-		s.ExternalSecret, s.ExternalSecretAPIVersion = ref.Name, ref.APIVersion
-	}
-	if p.Injection != nil {
-		s.InjectionMode = p.Injection.Mode
-	}
-	if p.Policy != nil {
-		s.Policy = *p.Policy
-	}
-	if r := p.Rotation; r != nil {
-		s.RestartOnChange = r.RestartOnChange
-		s.RotatedAtAnnotation = cmp.Or(r.RotatedAtAnnotation, DefaultRotatedAtAnnotation)
-		if r.MaxAge != nil {
-			d, _ := time.ParseDuration(*r.MaxAge) // After an error it is zero, which Check refuses.
-			s.MaxAge = &d
-		}
+// A Spec is the spec of a contract in which ExternalSecretRef, Injection, Rotation and Policy are
+// never nil. Use NewSpec to get one.
+type Spec struct {
+	v1alpha1.ContractParameters
+
+	// MaxAge is the parsed Rotation.MaxAge. Nil means no limit.
+	MaxAge *time.Duration
+}
+
+// NewSpec returns a copy of a contract in which all sections exist.
+func NewSpec(p v1alpha1.ContractParameters) Spec {
+	s := Spec{ContractParameters: *p.DeepCopy()}
+	s.ExternalSecretRef = orEmpty(s.ExternalSecretRef)
+	s.Injection = orEmpty(s.Injection)
+	s.Policy = orEmpty(s.Policy)
+	s.Rotation = orEmpty(s.Rotation)
+	s.Rotation.RotatedAtAnnotation = cmp.Or(s.Rotation.RotatedAtAnnotation, DefaultRotatedAtAnnotation)
+	if s.Rotation.MaxAge != nil {
+		d, _ := time.ParseDuration(*s.Rotation.MaxAge) // After an error it is zero, which Check refuses.
+		s.MaxAge = &d
 	}
 	return s
 }
+
+// orEmpty returns an optional section of the spec, or an empty one if it is not set.
+func orEmpty[T any](section *T) *T { return cmp.Or(section, new(T)) }
 
 // Sorted returns a copy with sorted lists. Their order has no meaning, and server-side apply can
 // change it.
@@ -117,29 +86,29 @@ func Sorted(p v1alpha1.ContractParameters) v1alpha1.ContractParameters {
 	return s
 }
 
-// Check validates the spec itself, without a Secret. Each violation names an invalid field.
-func (s Spec) Check() Result {
-	_, f := compile(s.Rules)
-	require := func(field string, valid bool) { f.requireInSpec("", field, valid) }
+// Check validates the spec itself, without a Secret. Each violation names an invalid field. The
+// versions are the supported API versions of External Secrets, such as external-secrets.io/v1.
+func (s Spec) Check(versions []string) Result {
+	res := validateRules(s.RequiredKeys)
+	require := func(field string, valid bool) { res.requireInSpec("", field, valid) }
 
-	require(RuleSecretRef, validName(s.Secret))
-	if s.ExternalSecret != "" {
-		require(RuleExternalSecretRef, validName(s.ExternalSecret))
-		require(RuleExternalSecretRef, slices.Contains(s.SupportedExternalSecretVersions, s.ExternalSecretAPIVersion))
+	require("secretRef", validName(s.SecretRef.Name))
+	if ref := s.ExternalSecretRef; ref.Name != "" {
+		require("externalSecretRef", validName(ref.Name) && slices.Contains(versions, ref.APIVersion))
 	}
-	require(RuleWorkloadRefs, validWorkloads(s.Workloads))
-	if s.InjectionMode != "" && s.InjectionMode != "Disabled" {
-		require(RuleInjection, s.InjectionMode == InjectionEnvVars && s.injectable())
+	require("workloadRefs", validWorkloads(s.WorkloadRefs))
+	if mode := s.Injection.Mode; mode != "" && mode != "Disabled" {
+		require("injection", mode == InjectionEnvVars && s.injectable())
 	}
-	require(RuleRestartOnChange, !s.RestartOnChange || len(s.Workloads) > 0)
-	require(RuleMaxAge, s.MaxAge == nil || *s.MaxAge > 0)
-	require(RuleRotatedAtAnnotation, s.RotatedAtAnnotation == "" || len(content.IsLabelKey(s.RotatedAtAnnotation)) == 0)
+	require("rotation.restartOnChange", !s.Rotation.RestartOnChange || len(s.WorkloadRefs) > 0)
+	require("rotation.maxAge", s.MaxAge == nil || *s.MaxAge > 0)
+	require("rotation.rotatedAtAnnotation", len(content.IsLabelKey(s.Rotation.RotatedAtAnnotation)) == 0)
 
 	// A check that the policy requires must be configured.
-	require(RulePolicy, !s.Policy.RequireExternalSecretReady || s.ExternalSecret != "")
-	require(RulePolicy, !s.Policy.RequireWorkloadReference || len(s.Workloads) > 0)
+	require(RulePolicy, !s.Policy.RequireExternalSecretReady || s.ExternalSecretRef.Name != "")
+	require(RulePolicy, !s.Policy.RequireWorkloadReference || len(s.WorkloadRefs) > 0)
 	require(RulePolicy, !s.Policy.RequireRotationPolicy || s.MaxAge != nil)
-	return f.result()
+	return res.sorted()
 }
 
 // injectable reports whether variables can be added to all workloads. Their containers must be
@@ -150,7 +119,7 @@ func (s Spec) injectable() bool {
 		return w.APIVersion != "apps/v1" || !namesMainContainers || w.Consumption == ConsumptionEnvFrom
 	}
 	notPortable := func(r Rule) bool { return !PortableVariable(r.Variable()) }
-	return len(s.Workloads) > 0 && !slices.ContainsFunc(s.Workloads, unsupported) && !slices.ContainsFunc(s.Rules, notPortable)
+	return len(s.WorkloadRefs) > 0 && !slices.ContainsFunc(s.WorkloadRefs, unsupported) && !slices.ContainsFunc(s.RequiredKeys, notPortable)
 }
 
 func validWorkloads(workloads []Workload) bool {

@@ -3,75 +3,79 @@ package contract
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 )
 
+type params = v1alpha1.ContractParameters
+
+// specWith returns a spec that has only a Secret and rules.
+func specWith(rules []Rule) Spec {
+	return NewSpec(params{SecretRef: commonv1alpha1.LocalSecretReference{Name: "s"}, RequiredKeys: rules})
+}
+
 func TestSpecCheck(t *testing.T) {
-	valid := func() Spec {
-		return Spec{
-			Secret: "shop-db", Rules: []Rule{{Name: "password"}},
-			ExternalSecret: "shop-db", ExternalSecretAPIVersion: "external-secrets.io/v1", SupportedExternalSecretVersions: []string{"external-secrets.io/v1"},
-			Workloads: []Workload{{APIVersion: "apps/v1", Kind: "Deployment", Name: "shop", Containers: []string{"api"}, Consumption: ConsumptionEnvVars}},
-			MaxAge:    ptr(time.Hour), RotatedAtAnnotation: "terdut.ryuvia.com/rotated-at", InjectionMode: "Disabled",
-			Policy: v1alpha1.Policy{RequireExternalSecretReady: true, RequireWorkloadReference: true, RequireRotationPolicy: true},
+	valid := func() params {
+		return params{
+			SecretRef:         commonv1alpha1.LocalSecretReference{Name: "shop-db"},
+			RequiredKeys:      []Rule{{Name: "password"}},
+			ExternalSecretRef: &v1alpha1.ExternalSecretReference{Name: "shop-db", APIVersion: "external-secrets.io/v1"},
+			WorkloadRefs:      []Workload{{APIVersion: "apps/v1", Kind: "Deployment", Name: "shop", Containers: []string{"api"}, Consumption: ConsumptionEnvVars}},
+			Injection:         &v1alpha1.Injection{Mode: "Disabled"},
+			Rotation:          &v1alpha1.RotationPolicy{MaxAge: ptr("1h")},
+			Policy:            &v1alpha1.Policy{RequireExternalSecretReady: true, RequireWorkloadReference: true, RequireRotationPolicy: true},
 		}
 	}
-	one := func(rule string, reason Reason) []Violation {
-		return []Violation{{Key: "", Rule: rule, Reason: reason}}
-	}
-	workloads := one(RuleWorkloadRefs, ReasonInvalidSpec)
+	invalid := func(field string) []Violation { return []Violation{{Rule: field, Reason: ReasonInvalidSpec}} }
+	workloads := invalid("workloadRefs")
 	cases := map[string]struct {
-		change func(s *Spec)
+		change func(s *params)
 		want   []Violation
 	}{
-		"everything configured and required": {change: func(*Spec) {}},
-		"only a Secret and a rule":           {change: func(s *Spec) { *s = Spec{Secret: "a", Rules: s.Rules} }},
-		"Secret of another namespace":        {change: func(s *Spec) { s.Secret = "other/shop-db" }, want: one(RuleSecretRef, ReasonInvalidSpec)},
+		"everything configured and required": {change: func(*params) {}},
+		"only a Secret and a rule":           {change: func(s *params) { *s = params{SecretRef: s.SecretRef, RequiredKeys: s.RequiredKeys} }},
+		"Secret of another namespace":        {change: func(s *params) { s.SecretRef.Name = "other/shop-db" }, want: invalid("secretRef")},
 		"invalid rule": {
-			change: func(s *Spec) { s.Rules[0].Pattern = "(" }, want: []Violation{{Key: "password", Rule: RulePattern, Reason: ReasonInvalidPattern}},
+			change: func(s *params) { s.RequiredKeys[0].Pattern = "(" }, want: []Violation{{Key: "password", Rule: RulePattern, Reason: ReasonInvalidPattern}},
 		},
-		"unsupported version of External Secrets": {change: func(s *Spec) { s.ExternalSecretAPIVersion = "v1" }, want: one(RuleExternalSecretRef, ReasonInvalidSpec)},
-		"unsupported kind":                        {change: func(s *Spec) { s.Workloads[0].Kind = "ReplicaSet" }, want: workloads},
-		"kind of another group":                   {change: func(s *Spec) { s.Workloads[0].Kind = "CronJob" }, want: workloads},
-		"CronJob":                                 {change: func(s *Spec) { s.Workloads[0].APIVersion, s.Workloads[0].Kind = "batch/v1", "CronJob" }},
-		"duplicate workload":                      {change: func(s *Spec) { s.Workloads = append(s.Workloads, s.Workloads[0]) }, want: workloads},
-		"unknown consumption":                     {change: func(s *Spec) { s.Workloads[0].Consumption = "Volume" }, want: workloads},
-		"duplicate container":                     {change: func(s *Spec) { s.Workloads[0].Containers = []string{"a", "a"} }, want: workloads},
-		"maximum containers":                      {change: func(s *Spec) { s.Workloads[0].Containers = names(MaxContainers) }},
-		"too many containers":                     {change: func(s *Spec) { s.Workloads[0].Containers = names(MaxContainers + 1) }, want: workloads},
-		"maximum workloads":                       {change: func(s *Spec) { s.Workloads = many(MaxWorkloads) }},
-		"too many workloads":                      {change: func(s *Spec) { s.Workloads = many(MaxWorkloads + 1) }, want: workloads},
-		"injection of envFrom":                    {change: func(s *Spec) { s.InjectionMode = "EnvFrom" }, want: one(RuleInjection, ReasonInvalidSpec)},
-		"injection":                               {change: func(s *Spec) { s.InjectionMode = InjectionEnvVars }},
-		"injection into all containers": {change: func(s *Spec) {
-			s.InjectionMode, s.Workloads[0].Containers = InjectionEnvVars, nil
-		}, want: one(RuleInjection, ReasonInvalidSpec)},
-		"injection of an invalid variable": {change: func(s *Spec) {
-			s.InjectionMode, s.Rules = InjectionEnvVars, []Rule{{Name: "tls.crt"}}
-		}, want: one(RuleInjection, ReasonInvalidSpec)},
-		"restarts": {change: func(s *Spec) { s.RestartOnChange = true }},
-		"restarts without workloads": {change: func(s *Spec) {
-			s.RestartOnChange, s.Workloads, s.Policy.RequireWorkloadReference = true, nil, false
-		}, want: one(RuleRestartOnChange, ReasonInvalidSpec)},
-		"maxAge is zero":                     {change: func(s *Spec) { s.MaxAge = ptr(time.Duration(0)) }, want: one(RuleMaxAge, ReasonInvalidSpec)},
-		"maxAge is negative":                 {change: func(s *Spec) { s.MaxAge = ptr(-time.Hour) }, want: one(RuleMaxAge, ReasonInvalidSpec)},
-		"invalid annotation key":             {change: func(s *Spec) { s.RotatedAtAnnotation = "a b" }, want: one(RuleRotatedAtAnnotation, ReasonInvalidSpec)},
-		"required ExternalSecret is missing": {change: func(s *Spec) { s.ExternalSecret = "" }, want: one(RulePolicy, ReasonInvalidSpec)},
-		"required workload is missing":       {change: func(s *Spec) { s.Workloads = nil }, want: one(RulePolicy, ReasonInvalidSpec)},
-		"required maxAge is missing":         {change: func(s *Spec) { s.MaxAge = nil }, want: one(RulePolicy, ReasonInvalidSpec)},
+		"unsupported version of External Secrets": {change: func(s *params) { s.ExternalSecretRef.APIVersion = "v1" }, want: invalid("externalSecretRef")},
+		"unsupported kind":                        {change: func(s *params) { s.WorkloadRefs[0].Kind = "ReplicaSet" }, want: workloads},
+		"kind of another group":                   {change: func(s *params) { s.WorkloadRefs[0].Kind = "CronJob" }, want: workloads},
+		"CronJob":                                 {change: func(s *params) { s.WorkloadRefs[0].APIVersion, s.WorkloadRefs[0].Kind = "batch/v1", "CronJob" }},
+		"duplicate workload":                      {change: func(s *params) { s.WorkloadRefs = append(s.WorkloadRefs, s.WorkloadRefs[0]) }, want: workloads},
+		"unknown consumption":                     {change: func(s *params) { s.WorkloadRefs[0].Consumption = "Volume" }, want: workloads},
+		"duplicate container":                     {change: func(s *params) { s.WorkloadRefs[0].Containers = []string{"a", "a"} }, want: workloads},
+		"maximum containers":                      {change: func(s *params) { s.WorkloadRefs[0].Containers = names(MaxContainers) }},
+		"too many containers":                     {change: func(s *params) { s.WorkloadRefs[0].Containers = names(MaxContainers + 1) }, want: workloads},
+		"maximum workloads":                       {change: func(s *params) { s.WorkloadRefs = many(MaxWorkloads) }},
+		"too many workloads":                      {change: func(s *params) { s.WorkloadRefs = many(MaxWorkloads + 1) }, want: workloads},
+		"injection of envFrom":                    {change: func(s *params) { s.Injection.Mode = "EnvFrom" }, want: invalid("injection")},
+		"injection":                               {change: func(s *params) { s.Injection.Mode = InjectionEnvVars }},
+		"injection into all containers": {change: func(s *params) {
+			s.Injection.Mode, s.WorkloadRefs[0].Containers = InjectionEnvVars, nil
+		}, want: invalid("injection")},
+		"injection of an invalid variable": {change: func(s *params) {
+			s.Injection.Mode, s.RequiredKeys = InjectionEnvVars, []Rule{{Name: "tls.crt"}}
+		}, want: invalid("injection")},
+		"restarts": {change: func(s *params) { s.Rotation.RestartOnChange = true }},
+		"restarts without workloads": {change: func(s *params) {
+			s.Rotation.RestartOnChange, s.WorkloadRefs, s.Policy.RequireWorkloadReference = true, nil, false
+		}, want: invalid("rotation.restartOnChange")},
+		"maxAge is zero":                     {change: func(s *params) { s.Rotation.MaxAge = ptr("0s") }, want: invalid("rotation.maxAge")},
+		"maxAge is negative":                 {change: func(s *params) { s.Rotation.MaxAge = ptr("-1h") }, want: invalid("rotation.maxAge")},
+		"invalid annotation key":             {change: func(s *params) { s.Rotation.RotatedAtAnnotation = "a b" }, want: invalid("rotation.rotatedAtAnnotation")},
+		"required ExternalSecret is missing": {change: func(s *params) { s.ExternalSecretRef = nil }, want: invalid(RulePolicy)},
+		"required workload is missing":       {change: func(s *params) { s.WorkloadRefs = nil }, want: invalid(RulePolicy)},
+		"required maxAge is missing":         {change: func(s *params) { s.Rotation.MaxAge = nil }, want: invalid(RulePolicy)},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			s := valid()
 			tc.change(&s)
-			got := s.Check()
-			if tc.want == nil {
-				tc.want = []Violation{}
-			}
+			got := NewSpec(s).Check([]string{"external-secrets.io/v1"})
 			if diff := cmp.Diff(tc.want, got.Violations); diff != "" || got.SpecValid != (len(tc.want) == 0) {
 				t.Errorf("Check(): -want, +got:\n%s", diff)
 			}

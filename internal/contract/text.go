@@ -13,17 +13,17 @@ var byteOrderMarks = [][]byte{{0xEF, 0xBB, 0xBF}, {0xFF, 0xFE}, {0xFE, 0xFF}}
 
 // checkPlainText reports mistakes that editors and terminals do not show. It does not report their
 // position or number.
-func (f *findings) checkPlainText(r Rule, value []byte) {
+func (res *Result) checkPlainText(r Rule, value []byte) {
 	check := func(found bool, reason Reason) {
 		if found {
-			f.violation(r.Name, RulePlainText, reason)
+			res.violation(r.Name, RulePlainText, reason)
 		}
 	}
 
 	rest := value
 	for _, mark := range byteOrderMarks {
 		if bytes.HasPrefix(value, mark) {
-			f.violation(r.Name, RulePlainText, ReasonLeadingByteOrderMark)
+			res.violation(r.Name, RulePlainText, ReasonLeadingByteOrderMark)
 			rest = value[len(mark):]
 			break
 		}
@@ -45,7 +45,7 @@ func (f *findings) checkPlainText(r Rule, value []byte) {
 	check(len(text) != len(line), ReasonSurroundingSpace)
 	check(quoted(text), ReasonSurroundingQuotes)
 	if doubleBase64(text) {
-		f.warning(r.Name, RulePlainText, ReasonDoubleBase64)
+		res.warning(r.Name, RulePlainText, ReasonDoubleBase64)
 	}
 }
 

@@ -59,7 +59,7 @@ func TestInvisibleCharacters(t *testing.T) {
 			data := map[string][]byte{"K": []byte(tc.value)}
 			got := Evaluate([]Rule{{Name: "K", Format: tc.format, PlainText: true}}, data, testNow)
 
-			want := Result{Violations: []Violation{}, Warnings: []Violation{}}
+			want := Result{}
 			for _, r := range tc.want {
 				list := &want.Violations
 				if tc.warning {
@@ -67,18 +67,18 @@ func TestInvisibleCharacters(t *testing.T) {
 				}
 				*list = append(*list, Violation{Key: "K", Rule: RulePlainText, Reason: r})
 			}
-			want.Violations = sorted(want.Violations)
+			want = want.sorted()
 			if diff := cmp.Diff(want.Violations, got.Violations); diff != "" {
 				t.Errorf("Evaluate(...): -want violations, +got:\n%s", diff)
 			}
 			if diff := cmp.Diff(want.Warnings, got.Warnings); diff != "" {
 				t.Errorf("Evaluate(...): -want warnings, +got:\n%s", diff)
 			}
-			if got.Valid != (len(want.Violations) == 0) || got.WarningCount != len(want.Warnings) {
-				t.Errorf("Evaluate(...): flags and counts do not match: %+v", got)
+			if (got.Reason() == ReasonRulesSatisfied) != (len(want.Violations) == 0) {
+				t.Errorf("Evaluate(...): the reason does not match the violations: %+v", got)
 			}
 
-			if without := Evaluate([]Rule{{Name: "K", Format: tc.format}}, data, testNow); !without.Valid || without.WarningCount > 0 {
+			if without := Evaluate([]Rule{{Name: "K", Format: tc.format}}, data, testNow); len(without.Violations)+len(without.Warnings) > 0 {
 				t.Errorf("Evaluate(...): want no findings without PlainText, got %+v", without)
 			}
 		})

@@ -2,6 +2,7 @@ package contract
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/x509"
 	"encoding/pem"
@@ -47,23 +48,20 @@ const (
 
 // checkTLS checks certificates and their private key. data is the whole Secret, and readable has
 // the values within the size limit. If the value is not PEM, checkFormat reports it.
-func (f *findings) checkTLS(r Rule, value []byte, readable, data map[string][]byte, now time.Time) {
-	blocks, ok := parsePEM(value)
+func (res *Result) checkTLS(r Rule, readable, data map[string][]byte, now time.Time) {
+	blocks, ok := parsePEM(readable[r.Name])
 	if !ok {
 		return
 	}
 	certs, reason := parseCertificates(blocks)
 	if reason != ReasonNone {
-		f.violation(r.Name, RuleTLS, reason)
+		res.violation(r.Name, RuleTLS, reason)
 		return
 	}
 
-	var options v1alpha1.TLSRule
-	if r.TLS != nil {
-		options = *r.TLS
-	}
+	options := orEmpty(r.TLS)
 	if options.Use == TLSCA {
-		f.checkCABundle(r.Name, certs, options, now)
+		res.checkCABundle(r.Name, certs, options, now)
 		return
 	}
 
@@ -75,16 +73,16 @@ func (f *findings) checkTLS(r Rule, value []byte, readable, data map[string][]by
 		keyReason = matchKey(certs, privateKey)
 	}
 	if keyReason != ReasonNone {
-		f.violation(r.Name, RuleTLS, keyReason)
+		res.violation(r.Name, RuleTLS, keyReason)
 	}
 	for _, c := range certs {
-		if reason := f.validity(c, now); reason != ReasonNone {
-			f.violation(r.Name, RuleTLS, reason)
+		if reason := res.validity(c, now); reason != ReasonNone {
+			res.violation(r.Name, RuleTLS, reason)
 		}
 	}
-	f.addExpiry(r.Name, slices.MinFunc(certs, byExpiry).NotAfter, options, now)
+	res.addExpiry(r.Name, slices.MinFunc(certs, byExpiry).NotAfter, options, now)
 	if keyReason != ReasonTLSLeafNotFirst {
-		f.checkChain(r.Name, certs, options.HostNames)
+		res.checkChain(r.Name, certs, options.HostNames)
 	}
 }
 
@@ -110,13 +108,11 @@ func invalidHost(host string) bool {
 
 // privateKeyName returns the Secret key that has the private key, or "" if the rule needs none.
 func privateKeyName(r Rule) string {
-	switch {
-	case r.Format != FormatTLS || (r.TLS != nil && r.TLS.Use == TLSCA):
+	options := orEmpty(r.TLS)
+	if r.Format != FormatTLS || options.Use == TLSCA {
 		return ""
-	case r.TLS == nil || r.TLS.PrivateKey == "":
-		return defaultPrivateKey
 	}
-	return r.TLS.PrivateKey
+	return cmp.Or(options.PrivateKey, defaultPrivateKey)
 }
 
 func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
@@ -141,72 +137,73 @@ func parseCertificates(blocks []*pem.Block) ([]*x509.Certificate, Reason) {
 }
 
 // checkChain checks the order of a server's certificates, and the host names of the first one.
-func (f *findings) checkChain(key string, certs []*x509.Certificate, hostNames []string) {
+func (res *Result) checkChain(key string, certs []*x509.Certificate, hostNames []string) {
 	leaf := certs[0]
 	if leaf.IsCA && slices.ContainsFunc(certs, func(c *x509.Certificate) bool { return !c.IsCA }) {
-		f.violation(key, RuleTLS, ReasonTLSLeafNotFirst)
+		res.violation(key, RuleTLS, ReasonTLSLeafNotFirst)
 		return
 	}
 	for i := 1; i < len(certs); i++ {
 		if !bytes.Equal(certs[i-1].RawIssuer, certs[i].RawSubject) {
-			f.violation(key, RuleTLS, ReasonTLSChainOutOfOrder)
+			res.violation(key, RuleTLS, ReasonTLSChainOutOfOrder)
 		}
 	}
 	for _, host := range hostNames {
 		if leaf.VerifyHostname(host) != nil {
-			f.violation(key, RuleTLS, ReasonTLSHostNameMismatch)
+			res.violation(key, RuleTLS, ReasonTLSHostNameMismatch)
 		}
 	}
 }
 
 // checkCABundle checks CA certificates. One that is not valid now is only a warning if another one is.
-func (f *findings) checkCABundle(key string, certs []*x509.Certificate, options v1alpha1.TLSRule, now time.Time) {
+func (res *Result) checkCABundle(key string, certs []*x509.Certificate, options *v1alpha1.TLSRule, now time.Time) {
 	var invalid []Reason
 	for _, c := range certs {
-		if reason := f.validity(c, now); reason != ReasonNone {
+		if reason := res.validity(c, now); reason != ReasonNone {
 			invalid = append(invalid, reason)
 		}
 		if !c.IsCA && !bytes.Equal(c.RawIssuer, c.RawSubject) {
-			f.violation(key, RuleTLS, ReasonTLSNotCA)
+			res.violation(key, RuleTLS, ReasonTLSNotCA)
 		}
 	}
-	report := f.warning
+	report := res.warning
 	if len(invalid) == len(certs) {
-		report = f.violation
+		report = res.violation
 	}
 	for _, reason := range invalid {
 		report(key, RuleTLS, reason)
 	}
-	f.addExpiry(key, slices.MaxFunc(certs, byExpiry).NotAfter, options, now)
+	res.addExpiry(key, slices.MaxFunc(certs, byExpiry).NotAfter, options, now)
 }
 
 func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
 
 // addExpiry adds the expiry time of a value, and a warning if it is near.
-func (f *findings) addExpiry(key string, notAfter time.Time, options v1alpha1.TLSRule, now time.Time) {
-	left := notAfter.Sub(now)
-	f.certificates = append(f.certificates, Certificate{Key: key, NotAfter: notAfter.UTC()})
+func (res *Result) addExpiry(key string, notAfter time.Time, options *v1alpha1.TLSRule, now time.Time) {
+	certificate := v1alpha1.CertificateStatus{Key: key}
+	certificate.NotAfter.Time = notAfter.UTC()
+	res.Certificates = append(res.Certificates, certificate)
 
 	if options.WarningDays > 0 {
 		warning := time.Duration(options.WarningDays) * day
-		if left >= 0 && left <= warning {
-			f.warning(key, RuleTLS, ReasonTLSExpiresSoon)
+		if left := notAfter.Sub(now); left >= 0 && left <= warning {
+			res.warning(key, RuleTLS, ReasonTLSExpiresSoon)
 		}
-		f.changesAt(notAfter.Add(-warning), now)
+		res.changesAt(notAfter.Add(-warning), now)
 	}
 }
 
 // changesAt adds a time at which the result can change.
-func (f *findings) changesAt(t, now time.Time) {
-	if t.After(now) && (f.nextChange.IsZero() || t.Before(f.nextChange)) {
-		f.nextChange = t.UTC()
+func (res *Result) changesAt(t, now time.Time) {
+	if t.After(now) && (res.NextChange.IsZero() || t.Before(res.NextChange)) {
+		res.NextChange = t.UTC()
 	}
 }
 
 // validity returns ReasonNone if a certificate is valid now, and notes when that changes.
-func (f *findings) validity(c *x509.Certificate, now time.Time) Reason {
-	f.changesAt(c.NotBefore, now)
-	f.changesAt(c.NotAfter.Add(time.Nanosecond), now) // At NotAfter it is still valid.
+func (res *Result) validity(c *x509.Certificate, now time.Time) Reason {
+	res.changesAt(c.NotBefore, now)
+	res.changesAt(c.NotAfter.Add(time.Nanosecond), now) // At NotAfter it is still valid.
 	switch {
 	case now.Before(c.NotBefore):
 		return ReasonTLSNotYetValid

@@ -179,7 +179,7 @@ func TestTLSMaterial(t *testing.T) {
 				rule = RuleFormat
 			}
 			list := func(reasons []Reason) []Violation {
-				v := []Violation{}
+				var v []Violation
 				for _, r := range reasons {
 					v = append(v, Violation{Key: "tls.crt", Rule: rule, Reason: r})
 				}

@@ -65,20 +65,19 @@ func checkContract(out io.Writer, c *v1alpha1.SecretContract, secrets map[types.
 		_, _ = fmt.Fprintf(out, "%s/%s: "+format+"\n", append([]any{c.Namespace, c.Name}, args...)...)
 	}
 	// Set the defaults of the schema. Only the provider knows which versions it supports.
-	spec := contract.NewSpec(c.Spec.ContractParameters, nil)
-	spec.SupportedExternalSecretVersions = []string{spec.ExternalSecretAPIVersion}
-	for i, w := range spec.Workloads {
-		spec.Workloads[i].APIVersion = cmp.Or(w.APIVersion, "apps/v1")
+	spec := contract.NewSpec(c.Spec.ContractParameters)
+	for i, w := range spec.WorkloadRefs {
+		spec.WorkloadRefs[i].APIVersion = cmp.Or(w.APIVersion, "apps/v1")
 	}
-	if r := spec.Check(); !r.SpecValid {
+	if r := spec.Check([]string{spec.ExternalSecretRef.APIVersion}); !r.SpecValid {
 		for _, v := range r.Violations {
 			report("%s %s", subject(v), v.Reason)
 		}
 		return exitError
 	}
-	secret, ok := secrets[types.NamespacedName{Namespace: c.Namespace, Name: spec.Secret}]
+	secret, ok := secrets[types.NamespacedName{Namespace: c.Namespace, Name: spec.SecretRef.Name}]
 	if !ok {
-		report("Secret %q: %s", spec.Secret, contract.ReasonSecretNotFound)
+		report("Secret %q: %s", spec.SecretRef.Name, contract.ReasonSecretNotFound)
 		return exitProblem
 	}
 
@@ -88,7 +87,7 @@ func checkContract(out io.Writer, c *v1alpha1.SecretContract, secrets map[types.
 		data[key] = []byte(value)
 	}
 	code := exitOK
-	r := contract.Evaluate(spec.Rules, data, now)
+	r := contract.Evaluate(spec.RequiredKeys, data, now)
 	for _, v := range r.Violations {
 		report("%s %s", subject(v), v.Reason)
 		code = exitProblem
@@ -97,16 +96,16 @@ func checkContract(out io.Writer, c *v1alpha1.SecretContract, secrets map[types.
 		report("%s %s (warning)", subject(v), v.Reason)
 	}
 	if spec.MaxAge != nil {
-		at, exists := secret.Annotations[spec.RotatedAtAnnotation]
+		at, exists := secret.Annotations[spec.Rotation.RotatedAtAnnotation]
 		if reason, _ := contract.Rotation(at, exists, *spec.MaxAge, now); reason != contract.ReasonNone {
 			note := " (not required)"
 			if spec.Policy.RequireRotationPolicy {
 				code, note = exitProblem, ""
 			}
-			report("annotation %q %s%s", spec.RotatedAtAnnotation, reason, note)
+			report("annotation %q %s%s", spec.Rotation.RotatedAtAnnotation, reason, note)
 		}
 	}
-	if spec.ExternalSecret != "" || len(spec.Workloads) > 0 {
+	if spec.ExternalSecretRef.Name != "" || len(spec.WorkloadRefs) > 0 {
 		report("ExternalSecret and workloads are not checked without a cluster")
 	}
 	if code == exitOK {

@@ -45,15 +45,15 @@ func (e *external) granted(ctx context.Context, mg *v1alpha1.SecretCheck, spec c
 
 // covers reports whether a grant covers a whole contract.
 func covers(g v1alpha1.SecretAccessGrantSpec, ref v1alpha1.ContractReference, s contract.Spec) bool {
-	if g.ContractRef != ref || g.SecretName != s.Secret {
+	if g.ContractRef != ref || g.SecretName != s.SecretRef.Name {
 		return false
 	}
-	for _, t := range contract.RuleTypes(s.Rules) {
+	for _, t := range contract.RuleTypes(s.RequiredKeys) {
 		if !slices.Contains(g.RuleTypes, t) {
 			return false
 		}
 	}
-	for _, w := range s.Workloads {
+	for _, w := range s.WorkloadRefs {
 		if !slices.Contains(g.Workloads, v1alpha1.GrantedWorkload{APIVersion: w.APIVersion, Kind: w.Kind, Name: w.Name}) {
 			return false
 		}
@@ -116,9 +116,9 @@ func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractPar
 	// A TerdutServer composes a SecretCheck to notice when its database password changes. It has no
 	// rules to compare, so its SecretCheck can only require that one key exists.
 	if kind := composite.GetKind(); kind == "TerdutServer" || kind == "XTerdutServer" {
-		s := contract.NewSpec(check, nil)
-		onlyRequiresKey := len(s.Rules) == 1 && slices.Equal(contract.RuleTypes(s.Rules), []string{contract.RuleRequired})
-		return onlyRequiresKey && len(s.Workloads) == 0 && s.MaxAge == nil
+		s := contract.NewSpec(check)
+		onlyRequiresKey := len(s.RequiredKeys) == 1 && slices.Equal(contract.RuleTypes(s.RequiredKeys), []string{contract.RuleRequired})
+		return onlyRequiresKey && len(s.WorkloadRefs) == 0 && s.MaxAge == nil
 	}
 	c := struct {
 		Spec v1alpha1.ContractParameters `json:"spec"`

@@ -67,10 +67,10 @@ func undecided(spec contract.Spec, reason contract.Reason) decision {
 	return decision{satisfied: unknown(reason), conditions: map[xpv2.ConditionType]condition{
 		v1alpha1.TypeSecretExists:            unknown(reason),
 		v1alpha1.TypeKeysValid:               unknown(reason),
-		v1alpha1.TypeExternalSecretReady:     unknownIf(spec.ExternalSecret != ""),
-		v1alpha1.TypeWorkloadsConfigured:     unknownIf(len(spec.Workloads) > 0),
+		v1alpha1.TypeExternalSecretReady:     unknownIf(spec.ExternalSecretRef.Name != ""),
+		v1alpha1.TypeWorkloadsConfigured:     unknownIf(len(spec.WorkloadRefs) > 0),
 		v1alpha1.TypeRotationPolicySatisfied: unknownIf(spec.MaxAge != nil),
-		v1alpha1.TypeWorkloadsCurrent:        unknownIf(spec.RestartOnChange),
+		v1alpha1.TypeWorkloadsCurrent:        unknownIf(spec.Rotation.RestartOnChange),
 	}}
 }
 
@@ -97,29 +97,29 @@ func decide(spec contract.Spec, f facts, now time.Time) decision {
 		d.secret = &v1alpha1.ObservedSecret{Name: s.Name, UID: string(s.UID), ResourceVersion: s.ResourceVersion, DataChangedTime: &f.changedAt}
 		d.conditions[v1alpha1.TypeSecretExists] = passed
 
-		d.result = contract.Evaluate(spec.Rules, s.Data, now)
+		d.result = contract.Evaluate(spec.RequiredKeys, s.Data, now)
 		d.changesAt(d.result.NextChange)
 		d.conditions[v1alpha1.TypeKeysValid] = outcome(d.result.Reason())
 
 		if spec.MaxAge != nil {
-			rotatedAt, ok := s.Annotations[spec.RotatedAtAnnotation]
+			rotatedAt, ok := s.Annotations[spec.Rotation.RotatedAtAnnotation]
 			reason, next := contract.Rotation(rotatedAt, ok, *spec.MaxAge, now)
 			d.changesAt(next)
 			d.conditions[v1alpha1.TypeRotationPolicySatisfied] = outcome(reason)
 		}
 	}
-	if spec.ExternalSecret != "" {
+	if spec.ExternalSecretRef.Name != "" {
 		d.conditions[v1alpha1.TypeExternalSecretReady] = decideExternalSecret(spec, f)
 	}
-	if len(spec.Workloads) > 0 {
+	if len(spec.WorkloadRefs) > 0 {
 		d.workloads, d.conditions[v1alpha1.TypeWorkloadsConfigured] = decideWorkloads(spec, f)
 	}
 
-	d.satisfied = d.combined(spec.Policy)
+	d.satisfied = d.combined(*spec.Policy)
 	if f.restart != nil {
 		d.decideRestarts(&f, now)
 	}
-	if spec.InjectionMode == contract.InjectionEnvVars {
+	if spec.Injection.Mode == contract.InjectionEnvVars {
 		d.decideInjections(spec, &f)
 	}
 	return d

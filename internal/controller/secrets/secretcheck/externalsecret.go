@@ -51,17 +51,17 @@ func decideExternalSecret(spec contract.Spec, f facts) condition {
 	case err != nil:
 		return unknown(contract.ReasonExternalSecretReadFailed)
 	}
-	named := slices.IndexFunc(f.externalSecrets, func(u unstructured.Unstructured) bool { return u.GetName() == spec.ExternalSecret })
+	named := slices.IndexFunc(f.externalSecrets, func(u unstructured.Unstructured) bool { return u.GetName() == spec.ExternalSecretRef.Name })
 	if named < 0 {
 		return failed(contract.ReasonExternalSecretNotFound)
 	}
-	if reason := deliveryReason(&f.externalSecrets[named], spec.Secret, f.secret); reason != contract.ReasonNone {
+	if reason := deliveryReason(&f.externalSecrets[named], spec.SecretRef.Name, f.secret); reason != contract.ReasonNone {
 		return failed(reason)
 	}
 	for i, u := range f.externalSecrets {
 		s := externalSecret{}
 		err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &s)
-		if err == nil && i != named && s.writes(u.GetName(), spec.Secret) {
+		if err == nil && i != named && s.writes(u.GetName(), spec.SecretRef.Name) {
 			return failed(contract.ReasonExternalSecretTargetContested)
 		}
 	}

@@ -77,7 +77,7 @@ func (w workload) lists(annotation, word string) bool {
 // errors are stored in the facts, so that the remaining checks still run.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec contract.Spec) (facts, error) {
 	f := facts{
-		specCheck: spec.Check(),
+		specCheck: spec.Check(e.versions),
 		previous:  mg.Status.AtProvider.ContractObservation,
 		sameSpec:  mg.GetCondition(v1alpha1.TypeSatisfied).ObservedGeneration == mg.Generation,
 	}
@@ -90,7 +90,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec co
 		return f, err
 	}
 
-	f.secret, err = e.secrets.Object(ctx, types.NamespacedName{Namespace: mg.Namespace, Name: spec.Secret})
+	f.secret, err = e.secrets.Object(ctx, types.NamespacedName{Namespace: mg.Namespace, Name: spec.SecretRef.Name})
 	switch {
 	case denied(err):
 		f.noSecret = contract.ReasonSecretAccessDenied
@@ -102,24 +102,24 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec co
 		f.changedAt = e.changes.changedAt(mg, f.secret, e.now())
 	}
 
-	if spec.ExternalSecret != "" {
+	if spec.ExternalSecretRef.Name != "" {
 		l := &unstructured.UnstructuredList{}
-		l.SetAPIVersion(spec.ExternalSecretAPIVersion)
+		l.SetAPIVersion(spec.ExternalSecretRef.APIVersion)
 		l.SetKind(kindExternalSecret + "List")
 		f.externalSecretsErr = e.live.List(ctx, l, client.InNamespace(mg.Namespace))
 		f.externalSecrets = l.Items
 		logUnexpected(ctx, f.externalSecretsErr, "cannot list ExternalSecrets")
 	}
-	for _, ref := range spec.Workloads {
+	for _, ref := range spec.WorkloadRefs {
 		f.workloads = append(f.workloads, e.getWorkload(ctx, mg.Namespace, ref))
 	}
-	if spec.RestartOnChange || spec.InjectionMode == contract.InjectionEnvVars {
+	if spec.Rotation.RestartOnChange || spec.Injection.Mode == contract.InjectionEnvVars {
 		f.contractID, f.contractIDErr = e.getContractID(ctx, mg, f.workloads)
 		if f.contractIDErr != nil {
 			ctrl.LoggerFrom(ctx).Error(f.contractIDErr, "cannot decide about changes of workloads")
 		}
 	}
-	if spec.RestartOnChange && f.secret != nil {
+	if spec.Rotation.RestartOnChange && f.secret != nil {
 		f.restart = e.gatherRestart(ctx, mg, f.secret)
 		for i, w := range f.workloads {
 			f.workloads[i].pods, f.workloads[i].podsErr = e.listPods(ctx, w)

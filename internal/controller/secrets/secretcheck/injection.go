@@ -46,14 +46,14 @@ type injection struct {
 // decideInjections decides which workloads get variables now, and reports the others.
 func (d *decision) decideInjections(spec contract.Spec, f *facts) {
 	// The injection is what makes the workloads refer to the Secret, so it cannot wait for that.
-	policy := spec.Policy
+	policy := *spec.Policy
 	policy.RequireWorkloadReference = false
 	satisfied := d.combined(policy).status == corev1.ConditionTrue
 	for n, w := range f.workloads {
 		if w.err != nil {
 			continue
 		}
-		target := consume.Target{Secret: spec.Secret, Rules: spec.Rules, Containers: w.Containers, Consumption: contract.ConsumptionEnvVars}
+		target := consume.Target{Secret: spec.SecretRef.Name, Rules: spec.RequiredKeys, Containers: w.Containers, Consumption: contract.ConsumptionEnvVars}
 		i := injection{workload: w, facts: f, target: target, satisfied: satisfied}
 		status := &v1alpha1.InjectionStatus{}
 		for _, variable := range consume.Variables(&w.template.Spec, i.target) {

@@ -29,10 +29,10 @@ func (d decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) stri
 	if d.contractUID != "" {
 		text += approvalHint
 	}
-	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters, nil)
+	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters)
 	return strings.NewReplacer(
-		"{secret}", strconv.Quote(spec.Secret), "{source}", strconv.Quote(spec.ExternalSecret), "{annotation}", strconv.Quote(spec.RotatedAtAnnotation),
-		"{workload}", w.Kind+" "+strconv.Quote(w.Name), "{uid}", d.contractUID,
+		"{secret}", strconv.Quote(spec.SecretRef.Name), "{source}", strconv.Quote(spec.ExternalSecretRef.Name),
+		"{annotation}", strconv.Quote(spec.Rotation.RotatedAtAnnotation), "{workload}", w.Kind+" "+strconv.Quote(w.Name), "{uid}", d.contractUID,
 	).Replace(text)
 }
 
@@ -48,18 +48,18 @@ func (d decision) workloadWith(reason contract.Reason) v1alpha1.WorkloadStatus {
 
 // violationMessage names the first violation with a reason. It is empty if there is none.
 func (d decision) violationMessage(reason contract.Reason) string {
-	if reason == contract.ReasonMissingRequiredKey && len(d.result.Missing) > 0 {
-		return fmt.Sprintf("Secret {secret} has no key %q. Missing required keys: %d.", d.result.Missing[0], d.result.MissingCount)
+	if missing := d.result.Missing(); reason == contract.ReasonMissingRequiredKey && len(missing) > 0 {
+		return fmt.Sprintf("Secret {secret} has no key %q. Missing required keys: %d.", missing[0], len(missing))
 	}
 	invalidSpec := reason == contract.ReasonInvalidSpec
 	for _, f := range d.result.Violations {
 		switch {
 		case invalidSpec && f.Key == "":
-			return fmt.Sprintf("Field %s of the contract is invalid. Violations: %d.", f.Rule, d.result.ViolationCount)
+			return fmt.Sprintf("Field %s of the contract is invalid. Violations: %d.", f.Rule, len(d.result.Violations))
 		case invalidSpec:
-			return fmt.Sprintf("Rule %s of key %q is invalid. Violations: %d.", f.Rule, f.Key, d.result.ViolationCount)
+			return fmt.Sprintf("Rule %s of key %q is invalid. Violations: %d.", f.Rule, f.Key, len(d.result.Violations))
 		case f.Reason == reason:
-			return fmt.Sprintf("Key %q violates rule %s. Violations: %d.", f.Key, f.Rule, d.result.ViolationCount)
+			return fmt.Sprintf("Key %q violates rule %s. Violations: %d.", f.Key, f.Rule, len(d.result.Violations))
 		}
 	}
 	return ""

@@ -30,6 +30,9 @@ var conditionTypes = []xpv2.ConditionType{
 	v1alpha1.TypeWorkloadsConfigured, v1alpha1.TypeRotationPolicySatisfied, v1alpha1.TypeWorkloadsCurrent,
 }
 
+// maxFindings limits each list of findings in the status. The counts are not limited.
+const maxFindings = 64
+
 // debounceTime is the minimum time between two status writes for a Secret that changes without new
 // findings. Each write also updates the SecretContract, and Crossplane throttles composites that
 // change too often.
@@ -110,15 +113,17 @@ func (d decision) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.
 		// The API stores whole seconds. Round up, because nothing changes before this time.
 		o.NextCheckTime = ptr.To(metav1.NewTime(d.nextChange.Add(time.Second - 1).Truncate(time.Second)))
 	}
-	o.MissingKeys, o.MissingKeyCount = d.result.Missing, int32(d.result.MissingCount)
-	o.Violations, o.ViolationCount = d.result.Violations, int32(d.result.ViolationCount)
-	o.Warnings = d.result.Warnings
-	o.Truncated = d.result.Truncated
+	missing, r := d.result.Missing(), d.result
+	o.MissingKeys, o.MissingKeyCount = first(missing, maxFindings), int32(len(missing))
+	o.Violations, o.ViolationCount = first(r.Violations, maxFindings), int32(len(r.Violations))
+	o.Warnings = first(r.Warnings, maxFindings)
+	o.Certificates = first(r.Certificates, maxFindings)
+	o.Truncated = max(len(r.Violations), len(r.Warnings), len(r.Certificates)) > maxFindings
 	for _, w := range d.workloads {
 		o.Truncated = o.Truncated || int(w.FindingCount) > len(w.Findings) || int(w.UseCount) > len(w.Uses)
 	}
-	for _, c := range d.result.Certificates {
-		o.Certificates = append(o.Certificates, v1alpha1.CertificateStatus{Key: c.Key, NotAfter: metav1.NewTime(c.NotAfter)})
-	}
 	return o
 }
+
+// first returns the first n items of a list, or all if there are fewer.
+func first[T any](list []T, n int) []T { return list[:min(len(list), n)] }

@@ -2,6 +2,7 @@ package secretcheck
 
 import (
 	"encoding/json"
+	"fmt"
 	"testing"
 	"time"
 
@@ -224,6 +225,40 @@ func TestDeadlineBeforeQuietTime(t *testing.T) {
 		}
 		if d := pollInterval(func() time.Time { return b.at })(mg, time.Minute); d != 3*time.Second {
 			t.Errorf("check %d: poll interval is %s, want 3s until the Secret is too old", i, d)
+		}
+	}
+}
+
+// TestTruncation verifies that the status lists a limited number of findings, but counts all.
+func TestTruncation(t *testing.T) {
+	for _, n := range []int{maxFindings, maxFindings + 1, contract.MaxRules} {
+		var rules []contract.Rule
+		for i := range n {
+			rules = append(rules, contract.Rule{Name: fmt.Sprintf("K%03d", i)})
+		}
+		mg := check(func(c *v1alpha1.SecretCheck) { c.Spec.ForProvider.RequiredKeys = rules })
+		if err := newFixture(t, secret()).observe(t, mg); err != nil {
+			t.Fatal(err)
+		}
+		got := mg.Status.AtProvider
+		if int(got.MissingKeyCount) != n || int(got.ViolationCount) != n || got.Truncated != (n > maxFindings) {
+			t.Errorf("%d findings: got %d missing, %d violations, truncated %t", n, got.MissingKeyCount, got.ViolationCount, got.Truncated)
+		}
+		if len(got.MissingKeys) != maxFindings || len(got.Violations) != maxFindings || got.MissingKeys[63] != "K063" {
+			t.Errorf("%d findings: want the first %d, got %d missing and %d violations", n, maxFindings, len(got.MissingKeys), len(got.Violations))
+		}
+	}
+}
+
+// TestTruncationOfWarningsAndCertificates verifies the limit for the lists that have no count.
+func TestTruncationOfWarningsAndCertificates(t *testing.T) {
+	for _, r := range []contract.Result{
+		{Warnings: make([]contract.Violation, maxFindings+1)},
+		{Certificates: make([]v1alpha1.CertificateStatus, maxFindings+1)},
+	} {
+		got := decision{result: r}.observation(check(), noon)
+		if len(got.Warnings)+len(got.Certificates) != maxFindings || !got.Truncated {
+			t.Errorf("got %d warnings, %d certificates, truncated %t", len(got.Warnings), len(got.Certificates), got.Truncated)
 		}
 	}
 }

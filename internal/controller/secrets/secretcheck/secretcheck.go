@@ -156,7 +156,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.SecretCheck) (manag
 		return managed.ExternalObservation{}, nil
 	}
 	start := time.Now()
-	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters, e.versions)
+	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters)
 	f, err := e.gather(ctx, mg, spec)
 	if err != nil {
 		e.decision = undecided(spec, contract.ReasonNone)

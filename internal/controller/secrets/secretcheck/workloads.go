@@ -33,20 +33,20 @@ func checkWorkload(spec contract.Spec, w workload, secret *corev1.Secret) (v1alp
 		return v1alpha1.WorkloadStatus{}, unreadableWorkload(w.err)
 	}
 	target := consume.Target{
-		Secret: spec.Secret, Rules: spec.Rules, Containers: w.Containers,
+		Secret: spec.SecretRef.Name, Rules: spec.RequiredKeys, Containers: w.Containers,
 		IncludeInitContainers: w.IncludeInitContainers, Consumption: w.Consumption,
 	}
 	if secret != nil {
 		target.DataKeys = slices.AppendSeq([]string{}, maps.Keys(secret.Data)) // Nil would mean unknown.
 	}
 	s := consume.Check(w.template, target)
-	s.Findings = s.Findings[:min(len(s.Findings), maxWorkloadFindings)]
+	s.Findings = first(s.Findings, maxWorkloadFindings)
 
 	uses := consume.Uses(&w.template.Spec, target)
 	// The status lists only some references to the Secret, so those with mistakes are first.
 	rank := func(u consume.Use) int { return min(len(u.Reasons), 1) } // 1 with mistakes, 0 without.
 	slices.SortStableFunc(uses, func(a, b consume.Use) int { return cmp.Compare(rank(b), rank(a)) })
-	s.Uses, s.UseCount = uses[:min(len(uses), maxWorkloadFindings)], int32(len(uses))
+	s.Uses, s.UseCount = first(uses, maxWorkloadFindings), int32(len(uses))
 	return s, outcome(s.Reason)
 }
 
