@@ -1,7 +1,6 @@
 package consume
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -13,67 +12,45 @@ import (
 // This file checks that one container gets the keys of a contract as environment variables. It checks
 // env first, because env takes precedence. Keys without a variable there must come from envFrom.
 
-// A variableSource is where a variable in env gets its value from.
-type variableSource int
-
-const (
-	sourceNone     variableSource = iota // There is no such variable.
-	sourceSecret                         // The key of the Secret.
-	sourceOptional                       // The key of the Secret, but optional although the rule requires it.
-	sourceOther                          // Anything else.
-)
-
 // check adds findings if the container does not consume the Secret.
 func (c *container) check(target Target) {
-	mode := cmp.Or(target.Consumption, contract.ConsumptionAny)
 	var envFrom []contract.Rule // Rules for keys that only an envFrom can set.
 	for _, r := range target.Rules {
 		variable := r.Variable()
-		source := c.sourceOf(target.Secret, r, variable)
-		if source == sourceNone && mode == contract.ConsumptionEnvFrom && variable != r.Name {
-			// An envFrom always uses the name of the key.
-			variable = r.Name
-			source = c.sourceOf(target.Secret, r, variable)
+		if target.Consumption == contract.ConsumptionEnvFrom && !inEnv(c.Container, variable) {
+			variable = r.Name // An envFrom always uses the name of the key.
 		}
 		switch {
-		case source == sourceOther:
-			c.add(contract.ReasonEnvConflict, ".env[%s]", variable)
-		case source == sourceOptional:
-			c.add(contract.ReasonOptionalReferenceNotAllowed, ".env[%s]", variable)
-		case source == sourceSecret:
-			continue // The variable is correct.
-		case mode == contract.ConsumptionEnvVars || variable != r.Name:
-			// The mode does not allow envFrom, or envFrom cannot give the variable its name.
-			if r.IsRequired() {
-				c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", variable)
-			}
-		default:
+		case inEnv(c.Container, variable):
+			c.checkVariable(variable, target.Secret, r)
+		case target.Consumption != contract.ConsumptionEnvVars && variable == r.Name:
 			envFrom = append(envFrom, r)
+		case r.IsRequired():
+			// The mode does not allow envFrom, or envFrom cannot give the variable its name.
+			c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", variable)
 		}
 	}
-	if mode != contract.ConsumptionEnvVars {
+	if target.Consumption != contract.ConsumptionEnvVars {
 		c.checkEnvFrom(target, envFrom)
 	}
 }
 
-// sourceOf returns the source of a variable. If env has several variables with the name, all of them
-// must be correct.
-func (c *container) sourceOf(secret string, r contract.Rule, variable string) variableSource {
-	source := sourceNone
-	for _, e := range c.Env {
-		if e.Name != variable {
-			continue
-		}
-		if !refersToKey(e, secret, r.Name) {
-			return sourceOther
-		}
-		if r.IsRequired() && isTrue(e.ValueFrom.SecretKeyRef.Optional) {
-			source = sourceOptional
-		} else if source == sourceNone {
-			source = sourceSecret
-		}
+// inEnv reports whether env has a variable with the name.
+func inEnv(c corev1.Container, name string) bool {
+	return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == name })
+}
+
+// checkVariable checks that a variable refers to the key of a rule. If env has several variables with
+// the name, all of them must be correct.
+func (c *container) checkVariable(name, secret string, r contract.Rule) {
+	conflicts := func(e corev1.EnvVar) bool { return e.Name == name && !refersToKey(e, secret, r.Name) }
+	optional := func(e corev1.EnvVar) bool { return e.Name == name && isTrue(e.ValueFrom.SecretKeyRef.Optional) }
+	switch {
+	case slices.ContainsFunc(c.Env, conflicts):
+		c.add(contract.ReasonEnvConflict, ".env[%s]", name)
+	case r.IsRequired() && slices.ContainsFunc(c.Env, optional):
+		c.add(contract.ReasonOptionalReferenceNotAllowed, ".env[%s]", name)
 	}
-	return source
 }
 
 // checkEnvFrom checks that an envFrom with the Secret sets the keys of the rules. It must exist if a

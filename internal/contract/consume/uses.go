@@ -3,6 +3,7 @@ package consume
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -32,12 +33,12 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 	u := &uses{target: target, list: []Use{}}
 	for i, s := range pod.ImagePullSecrets {
 		if s.Name == target.Secret {
-			u.add(fmt.Sprintf("imagePullSecrets[%d]", i), FormImagePullSecret)
+			u.add(fmt.Sprintf("imagePullSecrets[%d]", i), FormImagePullSecret, nil)
 		}
 	}
 	for i, v := range pod.Volumes {
 		for _, s := range volumeRefs(v, target.Secret) {
-			u.add(elementPath("volumes", i, v.Name)+s.path, s.form, u.volumeProblems(s)...)
+			u.add(elementPath("volumes", i, v.Name)+s.path, s.form, u.volumeMistakes(s))
 		}
 	}
 
@@ -51,12 +52,17 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 	return u.list
 }
 
-// ContainerUses returns the references of one container of a pod, with the volumes that it mounts.
-func ContainerUses(pod *corev1.PodSpec, c corev1.Container, target Target) []Use {
-	mounted := slices.DeleteFunc(slices.Clone(pod.Volumes), func(v corev1.Volume) bool {
+// StartupUses returns the references through which a container reads a Secret only when it starts.
+//
+// Mounted files count too, unless an annotation of the Pod says that its containers read them again
+// when they change. An init container cannot do that, and may have passed the values on.
+func StartupUses(pod *corev1.Pod, c corev1.Container, secret string) []Use {
+	mounted := slices.DeleteFunc(slices.Clone(pod.Spec.Volumes), func(v corev1.Volume) bool {
 		return !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name })
 	})
-	return Uses(&corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: mounted}, target)
+	all := Uses(&corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: mounted}, Target{Secret: secret})
+	reloadsFiles := slices.Contains(strings.Fields(pod.Annotations[v1alpha1.AnnotationReloadsSecrets]), secret) && !RunsOnce(&pod.Spec, c)
+	return slices.DeleteFunc(all, func(u Use) bool { return reloadsFiles && !u.NeedsRestart })
 }
 
 // RunsOnce reports whether a container is an init container, and not a sidecar.
@@ -65,23 +71,20 @@ func RunsOnce(pod *corev1.PodSpec, c corev1.Container) bool {
 	return !sidecar && slices.ContainsFunc(pod.InitContainers, func(other corev1.Container) bool { return other.Name == c.Name })
 }
 
-// ReloadsFiles reports whether an annotation of the Pod says that a container reads the mounted files
-// of a Secret again when they change. An init container cannot, and may have passed the values on.
-func ReloadsFiles(pod *corev1.Pod, c corev1.Container, secret string) bool {
-	return slices.Contains(strings.Fields(pod.Annotations[v1alpha1.AnnotationReloadsSecrets]), secret) && !RunsOnce(&pod.Spec, c)
-}
-
 // uses collects the references of one pod to the Secret.
 type uses struct {
 	target Target
 	list   []Use
 }
 
-func (u *uses) add(path string, form string, reasons ...contract.Reason) {
+// mistakes says for each possible mistake of a reference whether the reference has it.
+type mistakes map[contract.Reason]bool
+
+func (u *uses) add(path string, form string, m mistakes) {
 	// The kubelet does not update variables and subPath mounts of a running container.
 	needsRestart := form == FormEnv || form == FormEnvFrom || form == FormSubPath
-	slices.Sort(reasons)
-	u.list = append(u.list, Use{Path: path, Form: form, NeedsRestart: needsRestart, Reasons: slices.Compact(reasons)})
+	maps.DeleteFunc(m, func(_ contract.Reason, found bool) bool { return !found })
+	u.list = append(u.list, Use{Path: path, Form: form, NeedsRestart: needsRestart, Reasons: slices.Sorted(maps.Keys(m))})
 }
 
 // addVariables adds the references in env and envFrom of a container.
@@ -91,28 +94,20 @@ func (u *uses) addVariables(c *container) {
 			continue
 		}
 		ref := e.ValueFrom.SecretKeyRef
-		var reasons []contract.Reason
-		if isTrue(ref.Optional) && u.anyRequired(func(r contract.Rule) bool { return r.Name == ref.Key }) {
-			reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
-		}
-		if u.absent(ref.Key) {
-			reasons = append(reasons, contract.ReasonKeyNotFound)
-		}
-		u.add(c.path+elementPath(".env", i, e.Name), FormEnv, reasons...)
+		u.add(c.path+elementPath(".env", i, e.Name), FormEnv, mistakes{
+			contract.ReasonOptionalReferenceNotAllowed: isTrue(ref.Optional) && u.anyRequired(func(key string) bool { return key == ref.Key }),
+			contract.ReasonKeyNotFound:                 u.absent(ref.Key),
+		})
 	}
 
 	for i, source := range c.EnvFrom {
 		if source.SecretRef == nil || source.SecretRef.Name != u.target.Secret {
 			continue
 		}
-		var reasons []contract.Reason
-		if isTrue(source.SecretRef.Optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired) {
-			reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
-		}
-		if u.anyRequired(func(r contract.Rule) bool { return !contract.PortableVariable(source.Prefix + r.Name) }) {
-			reasons = append(reasons, contract.ReasonKeyNotPortable)
-		}
-		u.add(fmt.Sprintf("%s.envFrom[%d]", c.path, i), FormEnvFrom, reasons...)
+		u.add(fmt.Sprintf("%s.envFrom[%d]", c.path, i), FormEnvFrom, mistakes{
+			contract.ReasonOptionalReferenceNotAllowed: isTrue(source.SecretRef.Optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired),
+			contract.ReasonKeyNotPortable:              u.anyRequired(func(key string) bool { return !contract.PortableVariable(source.Prefix + key) }),
+		})
 	}
 }
 
@@ -120,36 +115,23 @@ func (u *uses) addVariables(c *container) {
 func (u *uses) addSubPaths(c *container) {
 	for i, m := range c.VolumeMounts {
 		volume, hasSubPath := c.volumeOf(m), m.SubPath != "" || m.SubPathExpr != ""
-		if !hasSubPath || len(volumeRefs(volume, u.target.Secret)) == 0 {
-			continue
+		if hasSubPath && len(volumeRefs(volume, u.target.Secret)) > 0 {
+			u.add(fmt.Sprintf("%s.volumeMounts[%d]", c.path, i), FormSubPath, mistakes{contract.ReasonKeyNotFound: !u.hasPath(volume, m.SubPath)})
 		}
-		var reasons []contract.Reason
-		if m.SubPath != "" && !u.hasPath(volume, m.SubPath) {
-			reasons = append(reasons, contract.ReasonKeyNotFound)
-		}
-		u.add(fmt.Sprintf("%s.volumeMounts[%d]", c.path, i), FormSubPath, reasons...)
 	}
 }
 
-// volumeProblems returns the reasons why a volume may not deliver the keys of the Secret.
-func (u *uses) volumeProblems(s volumeRef) []contract.Reason {
-	var reasons []contract.Reason
-	if isTrue(s.optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired) {
-		reasons = append(reasons, contract.ReasonOptionalReferenceNotAllowed)
+// volumeMistakes returns the reasons why a volume may not deliver the keys of the Secret.
+func (u *uses) volumeMistakes(s volumeRef) mistakes {
+	return mistakes{
+		contract.ReasonOptionalReferenceNotAllowed: isTrue(s.optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired),
+		contract.ReasonKeyNotProjected:             u.anyRequired(func(key string) bool { return !s.hasKey(key, "") }),
+		contract.ReasonKeyNotFound:                 slices.ContainsFunc(s.items, func(i corev1.KeyToPath) bool { return u.absent(i.Key) }),
 	}
-	listed := func(key string) bool {
-		return slices.ContainsFunc(s.items, func(i corev1.KeyToPath) bool { return i.Key == key })
-	}
-	if len(s.items) > 0 && u.anyRequired(func(r contract.Rule) bool { return !listed(r.Name) }) {
-		reasons = append(reasons, contract.ReasonKeyNotProjected)
-	}
-	if slices.ContainsFunc(s.items, func(i corev1.KeyToPath) bool { return u.absent(i.Key) }) {
-		reasons = append(reasons, contract.ReasonKeyNotFound)
-	}
-	return reasons
 }
 
-// hasPath reports whether a volume can have a file or directory at a path.
+// hasPath reports whether a volume can have a file or directory at a path. It always has the
+// empty path.
 func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	if v.Projected != nil && len(v.Projected.Sources) > 1 {
 		return true // Another source may have the path.
@@ -171,9 +153,9 @@ func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	return false
 }
 
-// anyRequired reports whether the rule of any required key matches the predicate.
-func (u *uses) anyRequired(predicate func(contract.Rule) bool) bool {
-	return slices.ContainsFunc(u.target.Rules, func(r contract.Rule) bool { return r.IsRequired() && predicate(r) })
+// anyRequired reports whether any required key matches the predicate.
+func (u *uses) anyRequired(predicate func(key string) bool) bool {
+	return slices.ContainsFunc(u.target.Rules, func(r contract.Rule) bool { return r.IsRequired() && predicate(r.Name) })
 }
 
 // absent reports whether a key is known to be missing in the Secret.

@@ -40,7 +40,7 @@ func Variables(pod *corev1.PodSpec, target Target) []Variable {
 			variables = append(variables, Variable{
 				EnvVar:    corev1.EnvVar{Name: r.Variable(), ValueFrom: &corev1.EnvVarSource{SecretKeyRef: ref}},
 				Container: c.Name, Index: i,
-				Missing: !slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == r.Variable() }),
+				Missing: !inEnv(c, r.Variable()),
 			})
 		}
 	}

@@ -199,8 +199,7 @@ func keepsValue(pod *corev1.Pod, secret string, keys []string) bool {
 		readsPassword := slices.ContainsFunc(keys, func(key string) bool {
 			return consume.HasVariable(c, secret, key) || consume.HasFile(&pod.Spec, c, secret, key)
 		})
-		onlyAtStart := func(u consume.Use) bool { return u.NeedsRestart || !consume.ReloadsFiles(pod, c, secret) }
-		if readsPassword && slices.ContainsFunc(consume.ContainerUses(&pod.Spec, c, consume.Target{Secret: secret}), onlyAtStart) {
+		if readsPassword && len(consume.StartupUses(pod, c, secret)) > 0 {
 			return true
 		}
 	}

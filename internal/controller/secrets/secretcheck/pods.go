@@ -71,13 +71,12 @@ func hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
 		default:
 			continue // It reads the current data when it starts.
 		}
-		for _, use := range consume.ContainerUses(&p.Spec, c, consume.Target{Secret: s.Name}) {
+		for _, use := range consume.StartupUses(p, c, s.Name) {
 			oldUntil := changedAt.Time
 			if canBeCached {
 				oldUntil = oldUntil.Add(updateTime(use.Form))
 			}
-			readsOnlyAtStart := use.NeedsRestart || !consume.ReloadsFiles(p, c, s.Name)
-			if readsOnlyAtStart && !started.After(oldUntil) {
+			if !started.After(oldUntil) {
 				return true
 			}
 		}
