@@ -69,7 +69,7 @@ type ConfigGroup struct {
 func ProviderConfigs(mgr ctrl.Manager, o Options, g ConfigGroup) error {
 	for _, kind := range []string{connect.KindProviderConfig, connect.KindClusterProviderConfig} {
 		gvk := g.GroupVersion.WithKind(kind)
-		r := &configReconciler{kube: mgr.GetClient(), live: mgr.GetAPIReader(), gvk: gvk, group: g, secrets: o.Secrets, probed: map[types.UID]probe{}}
+		r := &configReconciler{kube: mgr.GetClient(), live: mgr.GetAPIReader(), gvk: gvk, group: g, secrets: o.Secrets}
 		b := ctrl.NewControllerManagedBy(mgr).
 			Named(providerconfig.ControllerName(gvk.GroupKind().String())).
 			WithOptions(o.ForControllerRuntime()).
@@ -89,11 +89,11 @@ func ProviderConfigs(mgr ctrl.Manager, o Options, g ConfigGroup) error {
 	return nil
 }
 
-// probe is the last probe of a config.
-type probe struct {
+// A nextProbe says when a server is probed again: at a time, or as soon as its config no longer has
+// this version.
+type nextProbe struct {
 	version string
 	at      time.Time
-	healthy bool
 }
 
 type configReconciler struct {
@@ -103,8 +103,8 @@ type configReconciler struct {
 	group   ConfigGroup
 	secrets *connect.Secrets
 
-	mu     sync.Mutex
-	probed map[types.UID]probe
+	// nextProbes has a nextProbe for the UID of each config.
+	nextProbes sync.Map
 }
 
 func (r *configReconciler) newObject(gvk schema.GroupVersionKind) client.Object {
@@ -126,6 +126,11 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
+	if !meta.WasDeleted(pc) {
+		if err := PatchConfigFinalizer(ctx, r.kube, pc, controllerutil.AddFinalizer); err != nil {
+			return reconcile.Result{}, errors.Wrap(err, "cannot add finalizer")
+		}
+	}
 	original := pc.DeepCopyObject().(client.Object)
 	pc.SetUsers(int64(len(users)))
 
@@ -143,32 +148,25 @@ func (r *configReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 		return reconcile.Result{RequeueAfter: probeRetryInterval}, r.updateStatus(ctx, original, pc)
 	}
 
-	if err := PatchConfigFinalizer(ctx, r.kube, pc, controllerutil.AddFinalizer); err != nil {
-		return reconcile.Result{}, errors.Wrap(err, "cannot add finalizer")
-	}
-	nextProbe, err := r.probe(ctx, pc)
+	untilNextProbe, err := r.probe(ctx, pc)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
 	if err := r.updateStatus(ctx, original, pc); err != nil {
 		// Probe again, because the result is lost.
-		r.forget(pc)
+		r.nextProbes.Delete(pc.GetUID())
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{RequeueAfter: nextProbe}, nil
+	return reconcile.Result{RequeueAfter: untilNextProbe}, nil
 }
 
 // updateStatus writes the status if it has changed. Between probes the status comes from the
 // cache. So it is written with optimistic locking: otherwise a stale cache would revert the result
 // of the last probe.
 func (r *configReconciler) updateStatus(ctx context.Context, original client.Object, pc resource.ProviderConfig) error {
-	before, _ := statusOf(original)
-	after, _ := statusOf(pc)
-	if equality.Semantic.DeepEqual(before.Interface(), after.Interface()) {
+	if equality.Semantic.DeepEqual(original, pc) {
 		return nil
 	}
-	// Adding the finalizer changed the resource version.
-	original.SetResourceVersion(pc.GetResourceVersion())
 	patch := client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{})
 	return errors.Wrap(r.kube.Status().Patch(ctx, pc, patch), "cannot update status")
 }
@@ -179,30 +177,20 @@ func (r *configReconciler) probe(ctx context.Context, pc resource.ProviderConfig
 	if err != nil {
 		return 0, err
 	}
-	r.mu.Lock()
-	last := r.probed[pc.GetUID()]
-	r.mu.Unlock()
-
-	if last.version == v {
-		if left := time.Until(last.at.Add(r.interval(last.healthy))); left > 0 {
+	stored, _ := r.nextProbes.Load(pc.GetUID())
+	if next, ok := stored.(nextProbe); ok && next.version == v {
+		if left := time.Until(next.at); left > 0 {
 			return left, nil
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	result := probe{version: v, healthy: r.group.Probe(ctx, pc), at: time.Now()}
-
-	r.mu.Lock()
-	r.probed[pc.GetUID()] = result
-	r.mu.Unlock()
-	return r.interval(result.healthy), nil
-}
-
-func (r *configReconciler) interval(healthy bool) time.Duration {
-	if !healthy {
-		return probeRetryInterval
+	interval := probeRetryInterval
+	if healthy := r.group.Probe(ctx, pc); healthy {
+		interval = cmp.Or(r.group.Interval, probeInterval)
 	}
-	return cmp.Or(r.group.Interval, probeInterval)
+	r.nextProbes.Store(pc.GetUID(), nextProbe{version: v, at: time.Now().Add(interval)})
+	return interval, nil
 }
 
 // version returns a string that changes when the server has to be probed again.
@@ -217,7 +205,7 @@ func (r *configReconciler) version(ctx context.Context, pc resource.ProviderConf
 
 func (r *configReconciler) finalize(ctx context.Context, pc resource.ProviderConfig) error {
 	r.group.Forget(pc.GetUID())
-	r.forget(pc)
+	r.nextProbes.Delete(pc.GetUID())
 	return errors.Wrap(client.IgnoreNotFound(PatchConfigFinalizer(ctx, r.kube, pc, controllerutil.RemoveFinalizer)), "cannot remove finalizer")
 }
 
@@ -229,13 +217,6 @@ func PatchConfigFinalizer(ctx context.Context, kube client.Writer, pc client.Obj
 		return nil
 	}
 	return errors.Wrap(kube.Patch(ctx, pc, patch), "cannot patch provider config")
-}
-
-// forget makes the next reconcile probe the server.
-func (r *configReconciler) forget(pc resource.ProviderConfig) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.probed, pc.GetUID())
 }
 
 // configsOfSecret returns the configs that refer to a Secret.

@@ -64,7 +64,6 @@ func newConfigs(t *testing.T, kind string, objects ...client.Object) *configs {
 	c.configReconciler = &configReconciler{
 		kube:    NewClient(kube),
 		secrets: connect.NewSecrets(kube, kube),
-		probed:  map[types.UID]probe{},
 		gvk:     v1alpha1.SchemeGroupVersion.WithKind(kind),
 		group: ConfigGroup{
 			Users: []schema.GroupVersionKind{v1alpha1.BaoSecretGroupVersionKind},
@@ -274,11 +273,12 @@ func TestProbe(t *testing.T) {
 		}
 	}
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "login"}}
-	// passed moves the last probe into the past.
+	// passed moves the next probe closer.
 	passed := func(d time.Duration) {
-		p := c.probed[configUID]
+		stored, _ := c.nextProbes.Load(configUID)
+		p := stored.(nextProbe)
 		p.at = p.at.Add(-d)
-		c.probed[configUID] = p
+		c.nextProbes.Store(configUID, p)
 	}
 
 	steps := []struct {
@@ -400,7 +400,7 @@ func TestConfigOfTeams(t *testing.T) {
 			}}
 			kube := fake.NewClientBuilder().WithScheme(s).WithObjects(ns, pc).WithObjects(tc.teams...).WithStatusSubresource(pc).
 				WithIndex(&oncallv1alpha1.Team{}, connect.IndexConfig, connect.ConfigKeyOf).Build()
-			r := &configReconciler{kube: kube, live: kube, probed: map[types.UID]probe{}, gvk: oncallv1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig),
+			r := &configReconciler{kube: kube, live: kube, gvk: oncallv1alpha1.SchemeGroupVersion.WithKind(connect.KindProviderConfig),
 				group: ConfigGroup{
 					Users:  []schema.GroupVersionKind{oncallv1alpha1.TeamGroupVersionKind},
 					Forget: func(types.UID) {},
