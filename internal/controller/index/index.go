@@ -47,7 +47,7 @@ const (
 	SecretCheckBySecret = "spec.forProvider.secretRef.name"
 	// SecretCheckByExternalSecret is the name of the ExternalSecret.
 	SecretCheckByExternalSecret = "spec.forProvider.externalSecretRef.name"
-	// SecretCheckByWorkload is the WorkloadKey of each workload.
+	// SecretCheckByWorkload are the names of the workloads, of any kind.
 	SecretCheckByWorkload = "spec.forProvider.workloadRefs"
 )
 
@@ -60,10 +60,6 @@ const (
 	// IntegrationBySecret is the name of the Secret for the webhook.
 	IntegrationBySecret = "spec.forProvider.secretName"
 )
-
-// WorkloadKey returns the key of a workload. Each kind exists in one API group only, so the key
-// does not need the group.
-func WorkloadKey(kind, name string) string { return kind + "/" + name }
 
 // Add adds the indexes of a kind, if it has any. Call it once, before the cache watches that kind.
 func Add(mgr ctrl.Manager, kind schema.GroupVersionKind) error {
@@ -130,7 +126,7 @@ func keysOf(o client.Object) map[string][]string {
 		p := &o.Spec.ForProvider
 		workloads := make([]string, len(p.WorkloadRefs))
 		for i, w := range p.WorkloadRefs {
-			workloads[i] = WorkloadKey(w.Kind, w.Name)
+			workloads[i] = w.Name
 		}
 		return map[string][]string{
 			SecretCheckBySecret:         {p.SecretRef.Name},

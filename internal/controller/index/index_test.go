@@ -26,7 +26,7 @@ func TestKeys(t *testing.T) {
 		{&postgresqlv1alpha1.PGLogin{}, secrets, PGLoginBySecret, []string{"a", "b"}},
 		{&postgresqlv1alpha1.PGLogin{}, secrets, PGLoginByBaoSecret, nil},
 		{&openbaov1alpha1.BaoSecret{}, `{data: [{}, {valueFrom: {secretKeyRef: {name: a}}}]}`, BaoSecretBySecret, []string{"a"}},
-		{&secretsv1alpha1.SecretCheck{}, `{workloadRefs: [{kind: Deployment, name: a}]}`, SecretCheckByWorkload, []string{"Deployment/a"}},
+		{&secretsv1alpha1.SecretCheck{}, `{workloadRefs: [{kind: Deployment, name: a}]}`, SecretCheckByWorkload, []string{"a"}},
 	} {
 		keys := Of(tc.object)[tc.index]
 		if err := yaml.Unmarshal([]byte("spec: {forProvider: "+tc.forProvider+"}"), tc.object); err != nil {

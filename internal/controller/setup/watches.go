@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -28,12 +29,8 @@ func WatchConfigs(kube client.Reader, newList func() resource.ManagedList, confi
 	return func(b *builder.Builder) {
 		for kind, object := range configs {
 			users := func(ctx context.Context, o client.Object) []reconcile.Request {
-				l := newList()
 				key := connect.ConfigKey(kind, o.GetNamespace(), o.GetName())
-				if err := kube.List(ctx, l, client.MatchingFields{connect.IndexConfig: key}); err != nil {
-					return nil
-				}
-				return Keys(l.GetItems()...)
+				return ListKeys(ctx, kube, newList(), client.MatchingFields{connect.IndexConfig: key})
 			}
 			b.Watches(object, handler.EnqueueRequestsFromMapFunc(users), builder.WithPredicates(changed))
 		}
@@ -45,6 +42,15 @@ func WatchConfigs(kube client.Reader, newList func() resource.ManagedList, confi
 func WatchSecrets(users handler.MapFunc) func(*builder.Builder) {
 	return func(b *builder.Builder) {
 		b.WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(users))
+	}
+}
+
+// Referrers maps an object to those objects of its namespace that have its name in an index. The list
+// is an empty list of their kind.
+func Referrers(kube client.Reader, list client.ObjectList, index string) handler.MapFunc {
+	return func(ctx context.Context, o client.Object) []reconcile.Request {
+		l := list.DeepCopyObject().(client.ObjectList)
+		return ListKeys(ctx, kube, l, client.InNamespace(o.GetNamespace()), client.MatchingFields{index: o.GetName()})
 	}
 }
 
@@ -75,14 +81,16 @@ func Keys[T client.Object](objects ...T) []reconcile.Request {
 }
 
 // ListKeys returns a reconcile request for each object of a list from the cache. A watch cannot
-// report an error, so after one the objects wait for their next poll.
+// return an error, so after one the objects wait for their next poll.
 func ListKeys(ctx context.Context, kube client.Reader, l client.ObjectList, opts ...client.ListOption) (rs []reconcile.Request) {
-	if kube.List(ctx, l, opts...) == nil {
-		_ = apimeta.EachListItem(l, func(o runtime.Object) error {
-			rs = append(rs, Keys(o.(client.Object))...)
-			return nil
-		})
+	if err := kube.List(ctx, l, opts...); err != nil {
+		log.FromContext(ctx).Error(err, "cannot list the objects that refer to a changed object")
+		return nil
 	}
+	_ = apimeta.EachListItem(l, func(o runtime.Object) error {
+		rs = append(rs, Keys(o.(client.Object))...)
+		return nil
+	})
 	return rs
 }
 

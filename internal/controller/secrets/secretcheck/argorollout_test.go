@@ -30,7 +30,8 @@ func argoRolloutOf(t *testing.T) *unstructured.Unstructured {
 // TestArgoRollout verifies that a contract checks and restarts a Rollout like a Deployment.
 func TestArgoRollout(t *testing.T) {
 	ctx, r := t.Context(), argoRolloutOf(t)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "api-0", Labels: map[string]string{"app": "api", argoTemplateHash: "5d8f"}}}
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "api-0"}}
+	pod.Labels = map[string]string{"app": "api", "rollouts-pod-template-hash": "5d8f"}
 	pod.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: r.GetName() + "-5d8f", Controller: new(true)}}
 	pod.Spec = approvedDeployment().Spec.Template.Spec
 	started := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(noon.Add(-time.Hour))}}

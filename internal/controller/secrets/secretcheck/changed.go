@@ -26,9 +26,8 @@ import (
 // for this, only in memory. The key is random and never leaves the process.
 type changeTracker struct {
 	key []byte
-
-	mu   sync.Mutex
-	seen map[types.UID]dataVersion // By the UID of the SecretCheck.
+	// seen has a dataVersion for the UID of each SecretCheck.
+	seen sync.Map
 }
 
 // A dataVersion is what a changeTracker knows about the data of a Secret.
@@ -38,16 +37,15 @@ type dataVersion struct {
 }
 
 func newChangeTracker() *changeTracker {
-	return &changeTracker{key: []byte(rand.Text()), seen: map[types.UID]dataVersion{}}
+	return &changeTracker{key: []byte(rand.Text())}
 }
 
 // changedAt returns when the data of the Secret of a SecretCheck last changed. Unless it knows
 // better, that is the time of the last write in the managed fields of the Secret.
 func (t *changeTracker) changedAt(mg *v1alpha1.SecretCheck, s *corev1.Secret, now time.Time) metav1.Time {
 	current := dataVersion{digest: t.digest(s), changedAt: writtenAt(s)}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	previous, known := t.seen[mg.UID]
+	stored, known := t.seen.Load(mg.UID)
+	previous, _ := stored.(dataVersion)
 	observed := mg.Status.AtProvider.ObservedSecret
 	sameAsStatus := observed != nil && observed.UID == string(s.UID) && observed.ResourceVersion == s.ResourceVersion
 	switch {
@@ -60,15 +58,11 @@ func (t *changeTracker) changedAt(mg *v1alpha1.SecretCheck, s *corev1.Secret, no
 		// The provider has restarted, and the status is still about this version of the Secret.
 		current.changedAt = *observed.DataChangedTime
 	}
-	t.seen[mg.UID] = current
+	t.seen.Store(mg.UID, current)
 	return current.changedAt
 }
 
-func (t *changeTracker) forget(check types.UID) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.seen, check)
-}
+func (t *changeTracker) forget(check types.UID) { t.seen.Delete(check) }
 
 func (t *changeTracker) digest(s *corev1.Secret) string {
 	h := hmac.New(sha256.New, t.key)

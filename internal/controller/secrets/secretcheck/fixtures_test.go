@@ -146,7 +146,7 @@ func newFixture(t *testing.T, objects ...client.Object) *fixture {
 			return c.Patch(ctx, o, client.RawPatch(types.MergePatchType, patch))
 		},
 	}).Build()
-	b.external = &external{connector: &connector{
+	b.external = &external{Connector: &Connector{
 		kube: b.kube, live: b.kube, secrets: connect.NewSecrets(b.kube, b.kube), recorder: b.events,
 		now: func() time.Time { return b.at }, versions: []string{esV1}, changes: newChangeTracker(),
 	}}

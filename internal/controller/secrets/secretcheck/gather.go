@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -128,15 +126,16 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec co
 	return f, nil
 }
 
-// getWorkload reads a workload. An Argo Rollout is converted to a Deployment.
 func (e *external) getWorkload(ctx context.Context, namespace string, ref contract.Workload) workload {
-	o := workloadObjects[ref.Kind]()
-	err := e.live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: ref.Name}, o)
-	if argo, ok := o.(*unstructured.Unstructured); ok && err == nil {
-		o, err = deploymentOf(argo)
+	w := workload{Workload: ref, object: workloadObjects[ref.Kind]()}
+	w.err = e.live.Get(ctx, types.NamespacedName{Namespace: namespace, Name: ref.Name}, w.object)
+	if argo, ok := w.object.(*unstructured.Unstructured); ok && w.err == nil {
+		w.podController, w.err = podControllerOfArgo(argo)
+	} else {
+		w.podController = podControllerOf(w.object)
 	}
-	logUnexpected(ctx, err, "cannot get workload", "kind", ref.Kind, "name", ref.Name)
-	return workload{Workload: ref, podController: podControllerOf(o), object: o, err: err}
+	logUnexpected(ctx, w.err, "cannot get workload", "kind", ref.Kind, "name", ref.Name)
+	return w
 }
 
 // logUnexpected logs an error, unless the reason of a condition fully explains it.
@@ -151,13 +150,3 @@ func denied(err error) bool { return kerrors.IsForbidden(err) || kerrors.IsUnaut
 // notServed reports whether reading failed because the API server does not have the kind, or the
 // object.
 func notServed(err error) bool { return meta.IsNoMatchError(err) || kerrors.IsNotFound(err) }
-
-// workloadObjects has a constructor for each kind with a pod template.
-var workloadObjects = map[string]func() client.Object{
-	"Deployment":  func() client.Object { return &appsv1.Deployment{} },
-	"StatefulSet": func() client.Object { return &appsv1.StatefulSet{} },
-	"DaemonSet":   func() client.Object { return &appsv1.DaemonSet{} },
-	"Job":         func() client.Object { return &batchv1.Job{} },
-	"CronJob":     func() client.Object { return &batchv1.CronJob{} },
-	"Rollout":     newArgoRollout,
-}

@@ -130,7 +130,7 @@ func injectTwice(t *testing.T, b *fixture, mg *v1alpha1.SecretCheck) {
 	t.Helper()
 	for range 2 {
 		b.at = b.at.Add(time.Minute)
-		e := &external{connector: b.connector}
+		e := &external{Connector: b.Connector}
 		o, err := e.Observe(t.Context(), mg)
 		if err == nil && !o.ResourceUpToDate {
 			_, err = e.Update(t.Context(), mg)

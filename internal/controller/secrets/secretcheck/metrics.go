@@ -3,15 +3,12 @@ package secretcheck
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
@@ -31,13 +28,11 @@ var (
 	})
 )
 
-// Outcomes of evaluations.
-const (
-	outcomeSatisfied = "satisfied"
-	outcomeViolated  = "violated"
-	outcomeUnknown   = "unknown"
-	outcomeError     = "error"
-)
+// checkOutcomes has the outcome of an evaluation for each status of the condition Satisfied.
+var checkOutcomes = map[corev1.ConditionStatus]string{corev1.ConditionTrue: "satisfied", corev1.ConditionFalse: "violated", corev1.ConditionUnknown: "unknown"}
+
+// outcomeError is the outcome of an evaluation or of a change that has failed.
+const outcomeError = "error"
 
 // Operations and outcomes of changes of workloads.
 const (
@@ -60,23 +55,12 @@ func countMutation(operation string, err error) {
 
 // measure records one evaluation.
 func measure(d decision, err error, took time.Duration) {
-	outcome := outcomeUnknown
-	switch {
-	case err != nil:
+	outcome := checkOutcomes[d.satisfied.status]
+	if err != nil {
 		outcome = outcomeError
-	case d.satisfied.status == corev1.ConditionTrue:
-		outcome = outcomeSatisfied
-	case d.satisfied.status == corev1.ConditionFalse:
-		outcome = outcomeViolated
 	}
 	checks.WithLabelValues(outcome).Inc()
 	duration.Observe(took.Seconds())
-}
-
-// A collector exports metrics for each SecretCheck that exists when Prometheus scrapes.
-type collector struct {
-	kube    client.Reader
-	elected <-chan struct{}
 }
 
 var (
@@ -86,24 +70,18 @@ var (
 	descViolations = prometheus.NewDesc("secret_contract_violations", "Violations of the contract, including those that the status does not list.", labels, nil)
 )
 
-// Describe implements prometheus.Collector.
-func (c *collector) Describe(d chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{descReady, descMissing, descViolations} {
-		d <- desc
-	}
-}
-
-// Collect implements prometheus.Collector. Only the leader exports metrics.
-func (c *collector) Collect(m chan<- prometheus.Metric) {
+// collectContracts exports the metrics of each SecretCheck that exists when Prometheus scrapes. Only
+// the leader exports them.
+func collectContracts(m chan<- prometheus.Metric, kube client.Reader, elected <-chan struct{}) {
 	select {
-	case <-c.elected:
+	case <-elected:
 	default:
 		return
 	}
 	l := &v1alpha1.SecretCheckList{}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if err := c.kube.List(ctx, l); err != nil {
+	if err := kube.List(ctx, l); err != nil {
 		return // The cache is not ready. An invalid metric would break the whole scrape.
 	}
 	// Users can write owner references, so two SecretChecks can name the same contract. Only the
@@ -134,28 +112,20 @@ func contractOf(s *v1alpha1.SecretCheck) string {
 	return cmp.Or(owner.KnownAs(s), "SecretCheck/"+s.Name)
 }
 
-func registerMetrics(mgr ctrl.Manager, o setup.Options) error {
-	for _, c := range collectors(o, mgr.GetClient(), mgr.Elected()) {
-		if err := metrics.Registry.Register(c); err != nil {
-			return fmt.Errorf("cannot register metrics of SecretChecks: %w", err)
-		}
-	}
-	return nil
-}
-
 // collectors returns the metrics. Those for each contract are optional, because there can be many
 // contracts. All counters are initialised to 0, so that rate() sees the first increment.
 func collectors(o setup.Options, kube client.Reader, elected <-chan struct{}) []prometheus.Collector {
-	for _, outcome := range []string{outcomeSatisfied, outcomeViolated, outcomeUnknown, outcomeError} {
+	for _, outcome := range checkOutcomes {
 		checks.WithLabelValues(outcome)
 	}
+	checks.WithLabelValues(outcomeError)
 	for _, outcome := range []string{outcomePatched, outcomeDenied, outcomeError} {
 		mutations.WithLabelValues(operationRestart, outcome)
 		mutations.WithLabelValues(operationInjection, outcome)
 	}
 	cs := []prometheus.Collector{checks, mutations, duration}
 	if o.ContractMetrics {
-		cs = append(cs, &collector{kube: kube, elected: elected})
+		cs = append(cs, prometheus.CollectorFunc(func(m chan<- prometheus.Metric) { collectContracts(m, kube, elected) }))
 	}
 	return cs
 }

@@ -1,12 +1,10 @@
 package secretcheck
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -35,17 +33,16 @@ func (e *external) listPods(ctx context.Context, w workload) ([]corev1.Pod, erro
 	}
 	l := &corev1.PodList{}
 	err = e.live.List(ctx, l, client.InNamespace(w.object.GetNamespace()), client.MatchingLabelsSelector{Selector: selector})
-	return slices.DeleteFunc(l.Items, func(p corev1.Pod) bool { return !controls(w.object, &p) }), err
+	return slices.DeleteFunc(l.Items, func(p corev1.Pod) bool { return !w.controls(&p) }), err
 }
 
-func controls(workload client.Object, p *corev1.Pod) bool {
+func (w workload) controls(p *corev1.Pod) bool {
 	ref := metav1.GetControllerOf(p)
-	if _, ok := workload.(*appsv1.Deployment); ok && ref != nil {
+	if w.hashLabel != "" && ref != nil {
 		// The provider cannot read ReplicaSets, but their names have a fixed format.
-		hash := cmp.Or(p.Labels[argoTemplateHash], p.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
-		return ref.Kind == "ReplicaSet" && ref.Name == workload.GetName()+"-"+hash
+		return ref.Kind == "ReplicaSet" && ref.Name == w.Name+"-"+p.Labels[w.hashLabel]
 	}
-	return ref != nil && ref.UID == workload.GetUID()
+	return metav1.IsControlledBy(p, w.object)
 }
 
 // hasOldValues reports whether a container of a Pod can have read the Secret before its data last

@@ -200,10 +200,10 @@ func (r *restart) allowsRecreate() bool {
 	return ok && !d.Spec.Paused && d.Annotations[v1alpha1.AnnotationAllowRecreate] == enabled
 }
 
-// rolloutState returns the state of the rollout. Only Deployments report that a rollout has failed.
-// For other kinds it has failed rolloutDeadline after both the last restart and the last change.
+// rolloutState returns the state of the rollout. StatefulSets and DaemonSets do not report that a
+// rollout has failed. It has failed rolloutDeadline after both the last restart and the last change.
 func (r *restart) rolloutState(now time.Time) rollout {
-	if _, isDeployment := r.object.(*appsv1.Deployment); isDeployment || r.state == rolloutCompleted || r.previous.Time == nil {
+	if reportsFailure := r.Kind == "Deployment" || r.Kind == argoRollout.Kind; reportsFailure || r.state == rolloutCompleted || r.previous.Time == nil {
 		return r.state
 	}
 	if now.Sub(r.previous.Time.Time) > rolloutDeadline && now.Sub(r.facts.changedAt.Time) > rolloutDeadline {

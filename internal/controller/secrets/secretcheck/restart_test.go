@@ -186,7 +186,7 @@ func (c *cluster) addPod(change func(*corev1.Pod)) {
 // reconcile reconciles the SecretCheck once, and then the workload.
 func (c *cluster) reconcile() {
 	c.t.Helper()
-	e := &external{connector: c.connector}
+	e := &external{Connector: c.Connector}
 	o, err := e.Observe(c.t.Context(), c.mg)
 	c.must(err)
 	if !o.ResourceUpToDate {
@@ -700,7 +700,7 @@ func TestRestarts(t *testing.T) {
 			d := c.read().(*appsv1.Deployment)
 			d.Status.AvailableReplicas = 0
 			c.must(c.kube.Status().Update(c.t.Context(), d))
-			e := &external{connector: c.connector}
+			e := &external{Connector: c.Connector}
 			if _, err := e.Observe(c.t.Context(), c.mg); err != nil {
 				c.t.Fatal(err)
 			}
@@ -784,7 +784,7 @@ func TestRestartOfChangedSecret(t *testing.T) {
 	c.write("two")
 	c.pass(quietPeriod - time.Second)
 	c.at = c.at.Add(time.Second)
-	e := &external{connector: c.connector}
+	e := &external{Connector: c.Connector}
 	if o, err := e.Observe(t.Context(), c.mg); err != nil || o.ResourceUpToDate {
 		t.Fatalf("Observe(...): got %+v and error %v, want a restart", o, err)
 	}

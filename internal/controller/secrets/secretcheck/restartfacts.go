@@ -15,7 +15,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/contract"
 	"github.com/ryuvia/provider-terdut/internal/contract/consume"
-	"github.com/ryuvia/provider-terdut/internal/controller/index"
 )
 
 // restartFacts say whether it is safe to restart workloads after their Secret has changed. New Pods
@@ -26,8 +25,8 @@ type restartFacts struct {
 	loginVerified bool
 	// loginKeys are empty unless a rotation changes the user name in the Secret.
 	loginKeys loginKeys
-	// invalidSecrets has the names of Secrets by index.WorkloadKey.
-	invalidSecrets map[string][]string
+	// otherChecks are the other SecretChecks of the namespace.
+	otherChecks []v1alpha1.SecretCheck
 	// readErr is set if other SecretChecks, PGDatabases or PGLogins cannot be read.
 	readErr error
 }
@@ -35,8 +34,8 @@ type restartFacts struct {
 // gatherRestart reads the restartFacts. It stores errors in them, because other checks still work.
 func (e *external) gatherRestart(ctx context.Context, mg *v1alpha1.SecretCheck, s *corev1.Secret) *restartFacts {
 	logins, loginsErr := e.listLogins(ctx, s)
-	invalid, invalidErr := e.invalidSecrets(ctx, mg)
-	r := &restartFacts{loginVerified: true, loginKeys: loginKeysOf(s, logins), invalidSecrets: invalid, readErr: errors.Join(loginsErr, invalidErr)}
+	others, othersErr := e.listOtherChecks(ctx, mg)
+	r := &restartFacts{loginVerified: true, loginKeys: loginKeysOf(s, logins), otherChecks: others, readErr: errors.Join(loginsErr, othersErr)}
 	if r.readErr != nil {
 		ctrl.LoggerFrom(ctx).Error(r.readErr, "cannot decide about restarts")
 	}
@@ -77,35 +76,24 @@ func (e *external) listLogins(ctx context.Context, s *corev1.Secret) ([]login, e
 	return slices.DeleteFunc(all, func(l login) bool { return l.check == nil || l.check.SecretRef.Name != s.Name }), nil
 }
 
-// invalidSecrets returns the Secrets that other SecretChecks report as missing, invalid or unusable,
-// for each workload that they name.
-func (e *external) invalidSecrets(ctx context.Context, mg *v1alpha1.SecretCheck) (map[string][]string, error) {
+func (e *external) listOtherChecks(ctx context.Context, mg *v1alpha1.SecretCheck) ([]v1alpha1.SecretCheck, error) {
 	l := &v1alpha1.SecretCheckList{}
 	if err := e.live.List(ctx, l, client.InNamespace(mg.Namespace)); err != nil {
 		return nil, fmt.Errorf("cannot list SecretChecks: %w", err)
 	}
-	secrets := map[string][]string{}
-	for _, other := range l.Items {
-		if other.Name == mg.Name || other.DeletionTimestamp != nil {
-			continue
-		}
-		missing := other.GetCondition(v1alpha1.TypeSecretExists).Status == corev1.ConditionFalse
-		invalid := other.GetCondition(v1alpha1.TypeKeysValid).Status == corev1.ConditionFalse
-		for _, w := range other.Spec.ForProvider.WorkloadRefs {
-			s := statusOf(other.Status.AtProvider.WorkloadStatuses, w)
-			breaksLogin := s != nil && s.Restart != nil && s.Restart.Reason == contract.ReasonRestartWouldBreakLogin
-			if missing || invalid || breaksLogin {
-				key := index.WorkloadKey(w.Kind, w.Name)
-				secrets[key] = append(secrets[key], other.Spec.ForProvider.SecretRef.Name)
-			}
-		}
-	}
-	return secrets, nil
+	return slices.DeleteFunc(l.Items, func(c v1alpha1.SecretCheck) bool { return c.Name == mg.Name || c.DeletionTimestamp != nil }), nil
 }
 
-// usesInvalidSecret reports whether new Pods of a workload would get one of the invalid Secrets.
+// usesInvalidSecret reports whether new Pods of a workload would get a Secret that another SecretCheck
+// of this workload reports as missing, invalid or unusable.
 func (r *restartFacts) usesInvalidSecret(w workload) bool {
-	return slices.ContainsFunc(r.invalidSecrets[index.WorkloadKey(w.Kind, w.Name)], func(secret string) bool {
-		return len(consume.Uses(&w.template.Spec, consume.Target{Secret: secret})) > 0
+	return slices.ContainsFunc(r.otherChecks, func(other v1alpha1.SecretCheck) bool {
+		p := other.Spec.ForProvider
+		namesWorkload := slices.ContainsFunc(p.WorkloadRefs, func(ref contract.Workload) bool { return ref.Kind == w.Kind && ref.Name == w.Name })
+		missing := other.GetCondition(v1alpha1.TypeSecretExists).Status == corev1.ConditionFalse
+		invalid := other.GetCondition(v1alpha1.TypeKeysValid).Status == corev1.ConditionFalse
+		s := statusOf(other.Status.AtProvider.WorkloadStatuses, w.Workload)
+		breaksLogin := s != nil && s.Restart != nil && s.Restart.Reason == contract.ReasonRestartWouldBreakLogin
+		return namesWorkload && (missing || invalid || breaksLogin) && len(consume.Uses(&w.template.Spec, consume.Target{Secret: p.SecretRef.Name})) > 0
 	})
 }

@@ -28,13 +28,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/contract"
-	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
@@ -49,7 +49,7 @@ const (
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	kube := mgr.GetClient()
 	recorder := event.NewAPIRecorder(mgr.GetEventRecorderFor(managed.ControllerName(v1alpha1.SecretCheckGroupVersionKind.GroupKind().String())))
-	c := newConnector(o, kube, mgr.GetAPIReader(), recorder)
+	c := NewConnector(o, kube, mgr.GetAPIReader(), recorder)
 	k := setup.Kind[*v1alpha1.SecretCheck]{
 		GVK:       v1alpha1.SecretCheckGroupVersionKind,
 		Object:    &v1alpha1.SecretCheck{},
@@ -61,9 +61,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 			managed.WithPollIntervalHook(pollInterval(time.Now)),
 		},
 	}
-	if err := registerMetrics(mgr, o); err != nil {
-		return err
-	}
+	metrics.Registry.MustRegister(collectors(o, kube, mgr.Elected())...)
 	enablePolicyReports := func(ctx context.Context) error {
 		c.policyReports.Store(waitForKind(ctx, mgr, policyReport))
 		return nil
@@ -71,7 +69,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	if err := mgr.Add(manager.RunnableFunc(enablePolicyReports)); err != nil {
 		return err
 	}
-	return setup.Managed(mgr, o, k, setup.WatchSecrets(checksOf(kube, byName(index.SecretCheckBySecret))), func(b *builder.Builder) { c.watch(mgr, b) })
+	return setup.Managed(mgr, o, k, func(b *builder.Builder) { c.watch(mgr, b) })
 }
 
 // pollInterval returns a hook that polls a SecretCheck earlier if its decision can change earlier,
@@ -107,7 +105,8 @@ func unreadable(c *v1alpha1.SecretCheck) bool {
 	})
 }
 
-type connector struct {
+// A Connector evaluates SecretChecks. It has what all reconciles share.
+type Connector struct {
 	// kube changes workloads.
 	kube client.Writer
 	// live reads without a cache.
@@ -125,24 +124,21 @@ type connector struct {
 	policyReports atomic.Bool
 }
 
-// NewConnector returns a connector that evaluates SecretChecks. The reader must not have a cache.
-func NewConnector(o setup.Options, kube client.Writer, live client.Reader, r event.Recorder) managed.TypedExternalConnector[*v1alpha1.SecretCheck] {
-	return newConnector(o, kube, live, r)
-}
-
-func newConnector(o setup.Options, kube client.Writer, live client.Reader, r event.Recorder) *connector {
-	return &connector{
+// NewConnector returns a Connector. The reader must not have a cache.
+func NewConnector(o setup.Options, kube client.Writer, live client.Reader, r event.Recorder) *Connector {
+	return &Connector{
 		kube: kube, live: live, secrets: o.Secrets, recorder: r, now: time.Now,
 		versions: o.ExternalSecretVersions, grants: o.SecretGrants, changes: newChangeTracker(),
 	}
 }
 
-func (c *connector) Connect(context.Context, *v1alpha1.SecretCheck) (managed.TypedExternalClient[*v1alpha1.SecretCheck], error) {
-	return &external{connector: c}, nil
+// Connect returns the client for one reconcile.
+func (c *Connector) Connect(context.Context, *v1alpha1.SecretCheck) (managed.TypedExternalClient[*v1alpha1.SecretCheck], error) {
+	return &external{Connector: c}, nil
 }
 
 type external struct {
-	*connector
+	*Connector
 
 	// decision is set by Observe. Update applies its restarts and injections.
 	decision decision

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -19,67 +20,37 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
 // apiRetry is the interval of checks whether an optional kind exists.
 const apiRetry = 15 * time.Second
 
-// A selector returns the field of the cache's index, and its value, that finds the SecretChecks that
-// refer to an object.
-type selector func(o client.Object) client.MatchingFields
-
-func byName(field string) selector {
-	return func(o client.Object) client.MatchingFields { return client.MatchingFields{field: o.GetName()} }
-}
-
-func byGrant(o client.Object) client.MatchingFields {
-	if g, ok := o.(*v1alpha1.SecretAccessGrant); ok {
-		return client.MatchingFields{index.SecretCheckBySecret: g.Spec.SecretName}
+// watch reconciles SecretChecks when their Secrets, SecretAccessGrants, workloads or ExternalSecrets
+// change.
+func (c *Connector) watch(mgr ctrl.Manager, b *builder.Builder) {
+	kube := mgr.GetClient()
+	enqueue := func(field string) handler.EventHandler {
+		return handler.EnqueueRequestsFromMapFunc(setup.Referrers(kube, &v1alpha1.SecretCheckList{}, field))
 	}
-	return nil
-}
-
-func byWorkload(kind string) selector {
-	return func(o client.Object) client.MatchingFields {
-		return client.MatchingFields{index.SecretCheckByWorkload: index.WorkloadKey(kind, o.GetName())}
-	}
-}
-
-// checksOf maps an object to the SecretChecks in its namespace that refer to it.
-func checksOf(kube client.Reader, fields selector) handler.MapFunc {
-	return func(ctx context.Context, o client.Object) []reconcile.Request {
-		l := &v1alpha1.SecretCheckList{}
-		if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace()), fields(o)); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "cannot list the SecretChecks of a changed object")
-			return nil
-		}
-		var out []reconcile.Request
-		for i := range l.Items {
-			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&l.Items[i])})
-		}
-		return out
-	}
-}
-
-// watch reconciles SecretChecks when their workloads, ExternalSecrets or SecretAccessGrants change.
-func (c *connector) watch(mgr ctrl.Manager, b *builder.Builder) {
-	enqueue := func(s selector) handler.EventHandler {
-		return handler.EnqueueRequestsFromMapFunc(checksOf(mgr.GetClient(), s))
-	}
-	b.Watches(&v1alpha1.SecretAccessGrant{}, enqueue(byGrant))
+	b.WatchesMetadata(&corev1.Secret{}, enqueue(index.SecretCheckBySecret))
+	b.Watches(&v1alpha1.SecretAccessGrant{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
+		bySecret := client.MatchingFields{index.SecretCheckBySecret: o.(*v1alpha1.SecretAccessGrant).Spec.SecretName}
+		return setup.ListKeys(ctx, kube, &v1alpha1.SecretCheckList{}, client.InNamespace(o.GetNamespace()), bySecret)
+	}))
 
 	// Of the annotations of a workload, the cache has only those that the provider reads.
 	changed := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	for kind, newObject := range workloadObjects {
 		if kind == argoRollout.Kind {
-			b.WatchesRawSource(whenServed(mgr, argoRollout, enqueue(byWorkload(kind)), changed))
+			b.WatchesRawSource(whenServed(mgr, argoRollout, enqueue(index.SecretCheckByWorkload), changed))
 			continue
 		}
-		b.WatchesMetadata(newObject(), enqueue(byWorkload(kind)), builder.WithPredicates(changed))
+		b.WatchesMetadata(newObject(), enqueue(index.SecretCheckByWorkload), builder.WithPredicates(changed))
 	}
 	// If another ExternalSecret writes the same Secret, the watch for Secrets notices it.
 	for _, v := range c.versions {
-		b.WatchesRawSource(whenServed(mgr, schema.FromAPIVersionAndKind(v, kindExternalSecret), enqueue(byName(index.SecretCheckByExternalSecret))))
+		b.WatchesRawSource(whenServed(mgr, schema.FromAPIVersionAndKind(v, kindExternalSecret), enqueue(index.SecretCheckByExternalSecret)))
 	}
 	// SecretChecks have no finalizer, so this watch frees the memory of deleted ones.
 	b.Watches(&v1alpha1.SecretCheck{}, handler.Funcs{

@@ -13,11 +13,12 @@ import (
 
 	"github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
+	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// TestChecksOf verifies that a changed object reconciles the SecretChecks of its namespace that
+// TestReferrers verifies that a changed object reconciles the SecretChecks of its namespace that
 // refer to it.
-func TestChecksOf(t *testing.T) {
+func TestReferrers(t *testing.T) {
 	refersTo := func(namespace, name, externalSecret string) *v1alpha1.SecretCheck {
 		return check(func(c *v1alpha1.SecretCheck) {
 			c.Namespace, c.Name = namespace, name
@@ -36,7 +37,7 @@ func TestChecksOf(t *testing.T) {
 
 	changed := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "source"}}
 	want := []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: namespace, Name: "ours"}}}
-	if diff := cmp.Diff(want, checksOf(kube, byName(index.SecretCheckByExternalSecret))(t.Context(), changed)); diff != "" {
-		t.Errorf("checksOf(...): -want, +got:\n%s", diff)
+	if diff := cmp.Diff(want, setup.Referrers(kube, &v1alpha1.SecretCheckList{}, index.SecretCheckByExternalSecret)(t.Context(), changed)); diff != "" {
+		t.Errorf("Referrers(...): -want, +got:\n%s", diff)
 	}
 }
