@@ -21,11 +21,9 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/diagnosis"
 	"github.com/ryuvia/provider-terdut/cmd/kubectl-terdut/internal/objects"
+	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
-
-// adoptInterval is how often adopt checks the object.
-const adoptInterval = 2 * time.Second
 
 // adopt returns the command that gives a new object the database or KV secret that was kept when
 // another object was deleted. The provider reports Conflict until the provider config has an entry
@@ -34,7 +32,7 @@ const adoptInterval = 2 * time.Second
 func (c *command) adopt() *cobra.Command {
 	var dryRun bool
 	var from, server string
-	timeout := 5 * time.Minute
+	var timeout time.Duration
 	adopt := &cobra.Command{
 		Use:   "adopt {KIND/NAME | --server=CONFIG}",
 		Short: "Give an object the data that a deleted object left behind, or accept an upgraded server",
@@ -69,7 +67,7 @@ func (c *command) adopt() *cobra.Command {
 	adopt.Flags().BoolVar(&dryRun, "dry-run", false, "Print the entries for the provider configs, for example for GitOps, and change nothing.")
 	adopt.Flags().StringVar(&from, "from", "", "The deleted owner of the data, as NAMESPACE/NAME, if it had another name than the object.")
 	adopt.Flags().StringVar(&server, "server", "", "Name of the ClusterProviderConfig whose PostgreSQL server was upgraded or restored.")
-	adopt.Flags().DurationVar(&timeout, "timeout", timeout, "How long to wait until the object is Ready. The entries stay if it is not.")
+	adopt.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait until the object is Ready. The entries stay if it is not.")
 	return adopt
 }
 
@@ -122,38 +120,38 @@ func externalName(o *objects.Object) string {
 // handOver adds the adoptions that the object needs, until it is Ready. This takes several rounds:
 // the KV secrets of a Tenant report their conflicts only after its database was adopted.
 func (c *command) handOver(ctx context.Context, o *objects.Object, from string, timeout time.Duration) error {
-	added := map[string]bool{}
-	deadline := time.Now().Add(timeout)
-	for !o.IsReady() {
+	var added []adoption
+	o, err := c.waitFor(ctx, o.GroupVersionKind(), o.GetNamespace(), o.GetName(), timeout, func(o *objects.Object) (bool, error) {
+		if o.IsReady() {
+			return true, nil
+		}
 		needed, err := c.neededAdoptions(ctx, o, from)
 		if err != nil {
-			return err
+			return false, err
 		}
-		needed = slices.DeleteFunc(needed, func(a adoption) bool { return added[a.String()] })
 		for _, a := range needed {
+			if slices.ContainsFunc(added, func(b adoption) bool { return a.sameResource(b.entry()) }) {
+				continue
+			}
 			if err := c.addAdoption(ctx, a); err != nil {
-				return err
+				return false, err
 			}
 			c.printf("Allowed %s.\n", a)
-			added[a.String()] = true
+			added = append(added, a)
 		}
 		if len(added) == 0 {
-			return fmt.Errorf("%s has no conflict with retained data: run kubectl terdut explain", o.Title())
+			return false, fmt.Errorf("%s has no conflict with retained data: run kubectl terdut explain", o.Title())
 		}
-		if len(needed) == 0 { // All entries exist: wait for the provider to act on them.
-			if time.Now().After(deadline) {
-				c.printf("\n%s", diagnosis.Explain(ctx, c.kube, o, c.Now()))
-				return exit(exitProblem)
-			}
-			select {
-			case <-ctx.Done():
-				return errors.New("interrupted: the provider configs still have the entries. To continue, run the command again")
-			case <-time.After(adoptInterval):
-			}
-		}
-		if o, err = o.Reload(ctx, c.kube); err != nil {
-			return err
-		}
+		return false, nil
+	})
+	switch {
+	case errors.Is(err, errTimeout):
+		c.printf("\n%s", diagnosis.Explain(ctx, c.kube, o, c.Now()))
+		return exit(exitProblem)
+	case ctx.Err() != nil:
+		return errors.New("interrupted: the provider configs still have the entries. To continue, run the command again")
+	case err != nil:
+		return err
 	}
 	return c.removeAdoptions(ctx, o)
 }
@@ -308,8 +306,8 @@ func (c *command) withFutureAdoptions(ctx context.Context, o *objects.Object, al
 	}
 	tenantPath := config.Text("spec", "mount") + "/tenants/" + all[i].to
 	paths := []string{tenantPath}
-	for _, login := range objects.Field[v1alpha1.TenantSpec](o, "spec").Logins {
-		paths = append(paths, tenantPath+"/"+login.Name)
+	for _, login := range loginNames(o) {
+		paths = append(paths, tenantPath+"/"+login)
 	}
 	for _, path := range paths {
 		if !slices.ContainsFunc(o.All(openbaov1alpha1.BaoSecretKind), func(s *objects.Object) bool { return externalName(s) == path }) {
@@ -317,4 +315,36 @@ func (c *command) withFutureAdoptions(ctx context.Context, o *objects.Object, al
 		}
 	}
 	return all, nil
+}
+
+// adoptServer runs adopt --server. After pg_upgrade or a restore from a dump, databases and roles have
+// new identities, and the ClusterProviderConfig reports that in status.server.change. An entry in
+// spec.adoptions accepts the change. It is removed once the provider has stored that on the server.
+func (c *command) adoptServer(ctx context.Context, name string, dryRun bool, timeout time.Duration) error {
+	c.notef("Waiting for the provider, which checks the server every minute.")
+	changed := func(o *objects.Object) (bool, error) { return serverStatus(o).Change != nil, nil }
+	config, err := c.waitFor(ctx, objects.PostgreSQLConfig, "", name, min(timeout, postgresql.HeartbeatInterval*3/2), changed)
+	if err != nil {
+		return fmt.Errorf("the ClusterProviderConfig %q reports no change to accept: %w: run kubectl terdut doctor", name, err)
+	}
+	change := serverStatus(config).Change
+	entry := map[string]any{"from": change.From}
+	if dryRun {
+		return c.printManifest(newManifest(objects.PostgreSQLConfig, name, map[string]any{"adoptions": []any{entry}}))
+	}
+	sameChange := func(e map[string]any) bool { return e["from"] == change.From }
+	if _, err := c.replaceAdoptions(ctx, config, sameChange, entry); err != nil {
+		return err
+	}
+	accepted := func(o *objects.Object) (bool, error) { return serverStatus(o).Change == nil && o.IsReady(), nil }
+	if config, err = c.waitFor(ctx, objects.PostgreSQLConfig, "", name, timeout, accepted); err != nil {
+		return fmt.Errorf("the ClusterProviderConfig %q has not accepted the change yet: %w: run kubectl terdut doctor", name, err)
+	}
+	c.printf("Accepted %d databases and %d roles on PostgreSQL %s.\n", change.Databases, change.Roles, serverStatus(config).ServerVersion)
+	_, err = c.replaceAdoptions(ctx, config, sameChange)
+	return err
+}
+
+func serverStatus(config *objects.Object) postgresqlv1alpha1.ServerObservation {
+	return objects.Field[postgresqlv1alpha1.ServerObservation](config, "status", "server")
 }

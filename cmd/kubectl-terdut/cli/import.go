@@ -9,13 +9,11 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -151,13 +149,15 @@ func (i *importer) printInventory() {
 	i.comment("Database %q belongs to role %q.", i.database, i.check.Owner)
 	i.comment("Connection limits (-1 is none): %d for the role, %d for the database.", i.facts.Role.ConnectionLimit, i.facts.Database.ConnectionLimit)
 	i.comment("Extensions: %s", strings.Join(slices.Sorted(maps.Keys(i.inventory.Extensions)), ", "))
-	table := &strings.Builder{}
-	w := tabwriter.NewWriter(table, 0, 0, 3, ' ', 0)
-	_, _ = fmt.Fprintln(w, "ROLE\tCONNECTS\tOWNED OBJECTS\tSESSIONS\tCLIENTS") // A Builder never fails.
+	var rows [][]cell
 	for _, r := range i.inventory.Roles {
-		_, _ = fmt.Fprintf(w, "%s\t%s\t%d\t%d\t%s\n", r.Name, r.Connects, r.Objects, r.Sessions, strings.Join(r.Clients, ", "))
+		rows = append(rows, []cell{
+			{"role", r.Name}, {"connects", r.Connects}, {"owned objects", fmt.Sprint(r.Objects)}, {"sessions", fmt.Sprint(r.Sessions)},
+			{"clients", strings.Join(r.Clients, ", ")},
+		})
 	}
-	_ = w.Flush()
+	table := &strings.Builder{}
+	printTable(table, rows)
 	i.comment("\n%s", table)
 }
 
@@ -207,21 +207,19 @@ func (i *importer) manifest() *unstructured.Unstructured {
 
 // apply creates the Tenant, and allows the import until the Tenant is Ready.
 func (i *importer) apply(ctx context.Context, entry adoption) error {
-	tenant, err := i.ensureTenant(ctx)
-	if err != nil {
+	if err := i.ensureTenant(ctx); err != nil {
 		return err
 	}
 	if err := i.addAdoption(ctx, entry); err != nil {
 		return err
 	}
 	i.printf("\nAllowed %s. Waiting for the Tenant.\n", entry)
-	err = wait.PollUntilContextTimeout(ctx, time.Second, i.timeout, true, func(context.Context) (bool, error) {
-		tenant, err = tenant.Reload(ctx, i.kube)
-		return err == nil && (tenant.IsReady() || tenant.Text("status", "phase") == string(v1alpha1.PhaseFailed)), err
+	tenant, err := i.waitFor(ctx, v1alpha1.TenantGroupVersionKind, i.namespace, i.name, i.timeout, func(o *objects.Object) (bool, error) {
+		return o.IsReady() || o.Text("status", "phase") == string(v1alpha1.PhaseFailed), nil
 	})
 	const again = "The provider config still allows the import. To continue, run the command again"
-	if tenant == nil || ctx.Err() != nil {
-		return fmt.Errorf("%w. %s", cmp.Or(err, ctx.Err()), again)
+	if err != nil && !errors.Is(err, errTimeout) {
+		return fmt.Errorf("%w. %s", err, again)
 	}
 	if !tenant.IsReady() {
 		i.printf("\n%s\n%s.\n", diagnosis.Explain(ctx, i.kube, tenant, i.Now()), again)
@@ -239,13 +237,13 @@ func (i *importer) apply(ctx context.Context, entry adoption) error {
 }
 
 // ensureTenant creates the Tenant. One that exists, for example from GitOps, must match the plan.
-func (i *importer) ensureTenant(ctx context.Context) (*objects.Object, error) {
+func (i *importer) ensureTenant(ctx context.Context) error {
 	if err := i.kube.Create(ctx, i.manifest()); client.IgnoreAlreadyExists(err) != nil {
-		return nil, fmt.Errorf("cannot create the Tenant: %w", err)
+		return fmt.Errorf("cannot create the Tenant: %w", err)
 	}
 	tenant, err := objects.Get(ctx, i.kube, v1alpha1.TenantGroupVersionKind, i.namespace, i.name)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	got := objects.Field[v1alpha1.TenantSpec](tenant, "spec")
 	want := objects.Field[v1alpha1.TenantSpec](&objects.Object{Unstructured: i.manifest()}, "spec")
@@ -253,7 +251,7 @@ func (i *importer) ensureTenant(ctx context.Context) (*objects.Object, error) {
 	sameOptions := reflect.DeepEqual(got.Import, want.Import) && ptr.Equal(got.ConnectionLimit, want.ConnectionLimit)
 	noOptions := got.Import == nil && i.passwordFrom == ""
 	if matches := sameDatabase && (sameOptions || noOptions) && got.DeletionPolicy == want.DeletionPolicy; !matches {
-		return nil, fmt.Errorf("%s exists and differs from the plan: give it the spec above, or choose another name", tenant.Title())
+		return fmt.Errorf("%s exists and differs from the plan: give it the spec above, or choose another name", tenant.Title())
 	}
-	return tenant, nil
+	return nil
 }

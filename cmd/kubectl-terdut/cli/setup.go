@@ -49,6 +49,8 @@ const (
 	keyCA            = "ca.crt"
 )
 
+var configKinds = []schema.GroupVersionKind{objects.PostgreSQLConfig, objects.OpenBaoConfig}
+
 // A setup connects the provider to its servers. It checks the flags and the cluster, creates the
 // provider's logins on the servers, and creates the ClusterProviderConfigs.
 type setup struct {
@@ -115,8 +117,15 @@ func (s *setup) run(ctx context.Context, _ []string) (err error) {
 	if s.dryRun {
 		return nil
 	}
-	if err := s.waitForConfigs(ctx); err != nil {
-		return err
+	for _, gvk := range configKinds {
+		config, err := s.waitFor(ctx, gvk, "", "default", s.timeout, func(o *objects.Object) (bool, error) { return o.IsReady(), nil })
+		if errors.Is(err, errTimeout) {
+			s.printf("\n%s", diagnosis.Explain(ctx, s.kube, config, s.Now()))
+			return exit(exitProblem)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	s.printf("\nThe provider uses both servers. Run kubectl terdut doctor to check the whole installation.\n")
 	return nil
@@ -402,7 +411,7 @@ func (s *setup) ensureObject(ctx context.Context, what string, u *unstructured.U
 // checkExistingConfigs returns an error if a ClusterProviderConfig differs from the flags. Then
 // setup must not create a login on that server.
 func (s *setup) checkExistingConfigs(ctx context.Context) error {
-	for _, gvk := range []schema.GroupVersionKind{objects.PostgreSQLConfig, objects.OpenBaoConfig} {
+	for _, gvk := range configKinds {
 		o, err := objects.Get(ctx, s.kube, gvk, "", "default")
 		if kerrors.IsNotFound(err) {
 			continue
@@ -459,22 +468,4 @@ func (s *setup) missingKind(ctx context.Context) (string, error) {
 		}
 	}
 	return "", nil
-}
-
-// waitForConfigs waits until the provider has connected to both servers.
-func (s *setup) waitForConfigs(ctx context.Context) error {
-	var config *objects.Object
-	err := wait.PollUntilContextTimeout(ctx, time.Second, s.timeout, true, func(context.Context) (_ bool, err error) {
-		for _, gvk := range []schema.GroupVersionKind{objects.PostgreSQLConfig, objects.OpenBaoConfig} {
-			if config, err = objects.Get(ctx, s.kube, gvk, "", "default"); err != nil || !config.IsReady() {
-				return false, err
-			}
-		}
-		return true, nil
-	})
-	if wait.Interrupted(err) && ctx.Err() == nil && config != nil {
-		s.printf("\n%s", diagnosis.Explain(ctx, s.kube, config, s.Now()))
-		return exit(exitProblem)
-	}
-	return err
 }
