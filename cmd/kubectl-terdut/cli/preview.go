@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/types/known/structpb"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -88,10 +89,17 @@ type change struct {
 	Action  string        `json:"action"`
 	Fields  []fieldChange `json:"fields,omitempty"`
 	Message string        `json:"message,omitempty"`
+
+	// subject names the object for people.
+	subject string
 }
 
-func changeOf(u *objects.Object, owner, action string, fields ...fieldChange) change {
-	return change{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName(), Owner: owner, Action: action, Fields: fields}
+func changeOf(o, owner *objects.Object, action string, fields ...fieldChange) change {
+	c := change{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName(), Owner: owner.Title(), Action: action, Fields: fields, subject: o.Title()}
+	if o != owner {
+		c.subject += " of " + owner.Title()
+	}
+	return c
 }
 
 // A previewer finds what the functions of this version would change. For each composite resource, it
@@ -121,7 +129,7 @@ func (p *previewer) run(ctx context.Context) error {
 			if u.GetDeletionTimestamp() != nil {
 				continue
 			}
-			changes, err := p.preview(ctx, k.GroupVersionKind, u)
+			changes, err := p.preview(ctx, u)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -137,8 +145,8 @@ func (p *previewer) run(ctx context.Context) error {
 }
 
 // preview returns what changes for o, which is a composite resource or a claim.
-func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, o *objects.Object) ([]change, error) {
-	xr, owner := o, o.Title()
+func (p *previewer) preview(ctx context.Context, o *objects.Object) ([]change, error) {
+	xr := o
 	if ref := o.CompositeRef(); ref != nil { // The function gets the composite resource of a claim.
 		var err error
 		if xr, err = p.cluster.get(ctx, ref.GroupVersionKind(), types.NamespacedName{Name: ref.Name}); err != nil {
@@ -155,31 +163,27 @@ func (p *previewer) preview(ctx context.Context, gvk schema.GroupVersionKind, o 
 	if err != nil {
 		return nil, err
 	}
-	rsp, err := p.call(ctx, functions[gvk], xr, observed)
+	rsp, err := p.call(ctx, functions[o.GroupVersionKind()], xr, observed)
 	if err != nil {
 		return nil, err
 	}
 	for _, r := range rsp.GetResults() {
 		if r.GetSeverity() == fnv1.Severity_SEVERITY_FATAL {
-			c := changeOf(o, owner, "Fail")
+			c := changeOf(o, o, "Fail")
 			c.Message = r.GetMessage()
 			return []change{c}, nil
 		}
 	}
-	changes, err := p.composedChanges(rsp, owner, observed)
+	changes, err := p.composedChanges(rsp, o, observed)
 	if err != nil || len(changes) > 0 {
 		// Skip the status: it differs only until the composed resources are ready again.
 		return changes, err
 	}
-	want, err := desiredStatus(xr, rsp)
-	if err != nil {
-		return nil, err
-	}
-	fields, err := p.merger.apply(xr, want, "apiextensions.crossplane.io/composite", "status")
+	fields, err := p.merger.apply(xr, desiredStatus(xr, rsp), "apiextensions.crossplane.io/composite", "status")
 	if err != nil || len(fields) == 0 {
 		return nil, err
 	}
-	return []change{changeOf(o, owner, "Update", fields...)}, nil
+	return []change{changeOf(o, o, "Update", fields...)}, nil
 }
 
 // observe returns the composed resources of a composite resource, by their name in the function.
@@ -220,21 +224,15 @@ const maxCalls = 6
 // call calls a function like Crossplane, until it has the resources that it requires.
 func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer, xr *objects.Object,
 	observed map[string]*objects.Object) (*fnv1.RunFunctionResponse, error) {
-	composite, err := encode(xr)
-	if err != nil {
-		return nil, err
-	}
 	req := &fnv1.RunFunctionRequest{
 		Meta: &fnv1.RequestMeta{Capabilities: []fnv1.Capability{
 			fnv1.Capability_CAPABILITY_CAPABILITIES, fnv1.Capability_CAPABILITY_REQUIRED_RESOURCES, fnv1.Capability_CAPABILITY_CONDITIONS,
 		}},
-		Observed:          &fnv1.State{Composite: composite, Resources: map[string]*fnv1.Resource{}},
+		Observed:          &fnv1.State{Composite: encode(xr), Resources: map[string]*fnv1.Resource{}},
 		RequiredResources: map[string]*fnv1.Resources{},
 	}
 	for name, u := range observed {
-		if req.Observed.Resources[name], err = encode(u); err != nil {
-			return nil, err
-		}
+		req.Observed.Resources[name] = encode(u)
 	}
 	for range maxCalls {
 		rsp, err := f.RunFunction(ctx, req)
@@ -258,7 +256,7 @@ func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer
 const annotationResourceName = "crossplane.io/composition-resource-name"
 
 // composedChanges returns the changes of composed resources.
-func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner string, observed map[string]*objects.Object) ([]change, error) {
+func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner *objects.Object, observed map[string]*objects.Object) ([]change, error) {
 	var out []change
 	desired := rsp.GetDesired().GetResources()
 	for _, name := range slices.Sorted(maps.Keys(observed)) {
@@ -301,12 +299,9 @@ func copyMetadata(to, from *objects.Object, field string, keys ...string) {
 }
 
 // encode returns an object for the request to a function.
-func encode(o *objects.Object) (*fnv1.Resource, error) {
-	s, err := structpb.NewStruct(o.Object)
-	if err != nil {
-		return nil, fmt.Errorf("cannot encode %s for the function: %w", o.Title(), err)
-	}
-	return &fnv1.Resource{Resource: s}, nil
+func encode(o *objects.Object) *fnv1.Resource {
+	s, _ := structpb.NewStruct(o.Object) // The object comes from JSON, so this does not fail.
+	return &fnv1.Resource{Resource: s}
 }
 
 // decode returns an object in the result of a function.
@@ -316,42 +311,36 @@ func decode(s *structpb.Struct) *objects.Object {
 }
 
 // desiredStatus returns the status that Crossplane applies, including the response's conditions.
-func desiredStatus(xr *objects.Object, rsp *fnv1.RunFunctionResponse) (*objects.Object, error) {
+func desiredStatus(xr *objects.Object, rsp *fnv1.RunFunctionResponse) *objects.Object {
 	want := decode(rsp.GetDesired().GetComposite().GetResource())
 	want.SetAPIVersion(xr.GetAPIVersion())
 	want.SetKind(xr.GetKind())
 	want.SetNamespace(xr.GetNamespace())
 	want.SetName(xr.GetName())
 	want.SetResourceVersion("") // A preview must not fail if the object changes meanwhile.
-	conditions, _, _ := unstructured.NestedSlice(xr.Object, "status", "conditions")
-	update := func(conditionType, status, reason, message string) {
-		i := slices.IndexFunc(conditions, func(c any) bool { m, _ := c.(map[string]any); return m["type"] == conditionType })
-		if i < 0 {
-			conditions = append(conditions, map[string]any{"type": conditionType})
-			i = len(conditions) - 1
-		}
-		c, _ := conditions[i].(map[string]any)
-		c["status"], c["reason"] = status, reason
-		delete(c, "message")
-		if message != "" {
-			c["message"] = message
-		}
+	observed := objects.Field[xpv2.ConditionedStatus](xr, "status")
+	update := func(t xpv2.ConditionType, status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) {
+		c := observed.GetCondition(t) // Keep its time and generation, which are not worth a report.
+		c.Status, c.Reason, c.Message = status, reason, message
+		observed.SetConditions(c)
+	}
+	statuses := map[fnv1.Status]corev1.ConditionStatus{
+		fnv1.Status_STATUS_CONDITION_TRUE: corev1.ConditionTrue, fnv1.Status_STATUS_CONDITION_FALSE: corev1.ConditionFalse,
 	}
 	for _, c := range rsp.GetConditions() {
-		status := map[fnv1.Status]string{fnv1.Status_STATUS_CONDITION_TRUE: "True", fnv1.Status_STATUS_CONDITION_FALSE: "False"}[c.GetStatus()]
-		update(c.GetType(), cmp.Or(status, "Unknown"), c.GetReason(), c.GetMessage())
+		update(xpv2.ConditionType(c.GetType()), cmp.Or(statuses[c.GetStatus()], corev1.ConditionUnknown), xpv2.ConditionReason(c.GetReason()), c.GetMessage())
 	}
 	switch rsp.GetDesired().GetComposite().GetReady() {
 	case fnv1.Ready_READY_TRUE:
-		update(objects.Ready, "True", string(xpv2.ReasonAvailable), "")
+		update(xpv2.TypeReady, corev1.ConditionTrue, xpv2.ReasonAvailable, "")
 	case fnv1.Ready_READY_FALSE:
-		update(objects.Ready, "False", string(xpv2.ReasonCreating), "")
+		update(xpv2.TypeReady, corev1.ConditionFalse, xpv2.ReasonCreating, "")
 	case fnv1.Ready_READY_UNSPECIFIED: // Crossplane checks the composed resources.
 	}
-	if len(conditions) == 0 {
-		return want, nil
+	if len(observed.Conditions) > 0 {
+		_ = unstructured.SetNestedField(want.Object, normalize(observed.Conditions), "status", "conditions") // The status is a map.
 	}
-	return want, unstructured.SetNestedSlice(want.Object, conditions, "status", "conditions")
+	return want
 }
 
 // A snapshot reads each kind with a single request, because there can be thousands of objects.
@@ -364,8 +353,7 @@ type snapshot struct {
 }
 
 type listKey struct {
-	schema.GroupVersionKind
-
+	gvk       schema.GroupVersionKind
 	namespace string
 }
 
@@ -411,11 +399,7 @@ func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector
 		if otherNamespace || otherName || !matching.Matches(labels.Set(u.GetLabels())) {
 			continue
 		}
-		r, err := encode(u)
-		if err != nil {
-			return nil, err
-		}
-		out.Items = append(out.Items, r)
+		out.Items = append(out.Items, encode(u))
 	}
 	return out, nil
 }
@@ -424,19 +408,15 @@ func (c *command) printChanges(p *previewer) {
 	owners := map[string]bool{}
 	for _, x := range p.changes {
 		owners[x.Owner] = true
-		name := x.Kind + " " + strings.TrimPrefix(x.Namespace+"/"+x.Name, "/")
-		if name != x.Owner {
-			name += " of " + x.Owner
-		}
 		switch x.Action {
 		case "Create":
-			c.printf("%s is created.\n", name)
+			c.printf("%s is created.\n", x.subject)
 		case "Delete":
-			c.printf("%s is DELETED.\n", name)
+			c.printf("%s is DELETED.\n", x.subject)
 		case "Fail":
-			c.printf("%s is rejected by the function: %s\n", name, x.Message)
+			c.printf("%s is rejected by the function: %s\n", x.subject, x.Message)
 		default:
-			c.printf("%s changes:\n", name)
+			c.printf("%s changes:\n", x.subject)
 			for _, f := range x.Fields {
 				c.printf("  %s\n", f)
 			}

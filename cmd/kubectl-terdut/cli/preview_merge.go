@@ -1,11 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/openapi3"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
@@ -36,7 +36,9 @@ type merger struct {
 type apiVersion struct {
 	managedfields.TypeConverter
 
+	// schemas has all schemas by name, and kinds has those of kinds.
 	schemas map[string]*spec.Schema
+	kinds   map[schema.GroupVersionKind]*spec.Schema
 }
 
 // apply returns the fields that change when a field manager applies want. manager is a prefix,
@@ -67,7 +69,7 @@ func (m *merger) apply(live, want *objects.Object, manager, subresource string) 
 	before := live.DeepCopy()
 	for _, u := range []*unstructured.Unstructured{before, after} {
 		u.SetManagedFields(nil)
-		api.setDefaults(api.schemaOf(gvk), u.Object)
+		api.setDefaults(api.kinds[gvk], u.Object)
 	}
 	return differences("", before.Object, after.Object), nil
 }
@@ -81,27 +83,20 @@ func (m *merger) version(gv schema.GroupVersion) (apiVersion, error) {
 	if err != nil {
 		return apiVersion{}, fmt.Errorf("cannot read the schema of %s: %w", gv, err)
 	}
-	v := apiVersion{schemas: document.Components.Schemas}
+	v := apiVersion{schemas: document.Components.Schemas, kinds: map[schema.GroupVersionKind]*spec.Schema{}}
 	const preserveUnknownFields = true
 	if v.TypeConverter, err = managedfields.NewTypeConverter(v.schemas, preserveUnknownFields); err != nil {
 		return apiVersion{}, fmt.Errorf("cannot read the schema of %s: %w", gv, err)
 	}
-	m.versions[gv] = v
-	return v, nil
-}
-
-// schemaOf returns the schema of a kind, or nil.
-func (v apiVersion) schemaOf(gvk schema.GroupVersionKind) *spec.Schema {
 	for _, s := range v.schemas {
-		kinds, _ := s.Extensions["x-kubernetes-group-version-kind"].([]any)
-		for _, k := range kinds {
-			m, _ := k.(map[string]any)
-			if m["group"] == gvk.Group && m["version"] == gvk.Version && m["kind"] == gvk.Kind {
-				return s
-			}
+		var kinds []schema.GroupVersionKind
+		_ = s.Extensions.GetObject("x-kubernetes-group-version-kind", &kinds) // Only the schemas of kinds have it.
+		for _, gvk := range kinds {
+			v.kinds[gvk] = s
 		}
 	}
-	return nil
+	m.versions[gv] = v
+	return v, nil
 }
 
 // setDefaults sets the fields that are missing and have a default.
@@ -177,94 +172,62 @@ func (f fieldChange) String() string {
 // output, so it does not have these values.
 var confidential = regexp.MustCompile(`(^|\.)(data|stringData|value|args|command)([.[]|$)`)
 
-// newFieldChange returns the change of a field. A missing value is nil.
-func newFieldChange(field string, from, to any) fieldChange {
-	f := fieldChange{Field: strings.TrimPrefix(field, "."), added: from == nil, removed: to == nil}
-	scalar := func(v any) any {
-		switch v.(type) {
-		case map[string]any, []any:
-			return nil
-		}
-		return v
-	}
-	if !confidential.MatchString(f.Field) {
-		f.From, f.To = scalar(from), scalar(to)
-	}
-	return f
-}
-
-// differences returns the fields that are different in two values.
+// differences returns the fields that are different in two values. A missing value is nil.
 func differences(field string, from, to any) []fieldChange {
 	if equality.Semantic.DeepEqual(from, to) || sameQuantity(field, from, to) {
 		return nil
 	}
-	before, after, ok := children(from, to)
-	if !ok {
-		return []fieldChange{newFieldChange(field, from, to)}
+	before, after := children(from), children(to)
+	if before == nil || after == nil {
+		f := fieldChange{Field: strings.TrimPrefix(field, "."), added: from == nil, removed: to == nil}
+		if before == nil && after == nil && !confidential.MatchString(f.Field) {
+			f.From, f.To = from, to
+		}
+		return []fieldChange{f}
 	}
-	all := maps.Clone(before)
-	maps.Copy(all, after)
 	var out []fieldChange
-	for _, child := range slices.Sorted(maps.Keys(all)) {
+	for _, child := range sets.List(sets.KeySet(before).Union(sets.KeySet(after))) {
 		out = append(out, differences(field+child, before[child], after[child])...)
 	}
 	return out
 }
 
-// children returns the children of two objects or two lists, by their path. It returns false for other
-// values, and for lists whose items cannot be compared one by one.
-func children(from, to any) (before, after map[string]any, ok bool) {
-	if fromObject, fromIsObject := from.(map[string]any); fromIsObject {
-		toObject, toIsObject := to.(map[string]any)
-		return fields(fromObject), fields(toObject), toIsObject
-	}
-	fromList, fromIsList := from.([]any)
-	toList, toIsList := to.([]any)
-	if !fromIsList || !toIsList {
-		return nil, nil, false
-	}
-	// Pair the items by a field that identifies them, or else by their index.
-	for _, key := range []string{"name", "type", "key"} {
-		before, fromUnique := items(fromList, key)
-		after, toUnique := items(toList, key)
-		if fromUnique && toUnique {
-			return before, after, true
+// children returns the fields of an object or the items of a list by their path segment, such as
+// ".spec", "[example.com/name]" or "[0]". It returns nil for other values.
+func children(value any) map[string]any {
+	out := map[string]any{}
+	switch value := value.(type) {
+	case map[string]any:
+		for name, field := range value {
+			if strings.ContainsAny(name, "./") {
+				out["["+name+"]"] = field
+			} else {
+				out["."+name] = field
+			}
 		}
-	}
-	before, _ = items(fromList, "")
-	after, _ = items(toList, "")
-	return before, after, len(fromList) == len(toList)
-}
-
-// fields returns the fields of an object by path segment: ".name" or "[example.com/name]".
-func fields(m map[string]any) map[string]any {
-	out := make(map[string]any, len(m))
-	for k, v := range m {
-		if strings.ContainsAny(k, "./") {
-			out["["+k+"]"] = v
-		} else {
-			out["."+k] = v
+	case []any:
+		for i, item := range value {
+			segment := "[" + cmp.Or(itemName(item), strconv.Itoa(i)) + "]"
+			if _, taken := out[segment]; taken {
+				segment += fmt.Sprintf("[%d]", i)
+			}
+			out[segment] = item
 		}
+	default:
+		return nil
 	}
 	return out
 }
 
-// items returns the items of a list by the value of a key, or by their index without a key. It
-// returns false if not all items have a different value.
-func items(list []any, key string) (map[string]any, bool) {
-	out := make(map[string]any, len(list))
-	for i, item := range list {
-		name := strconv.Itoa(i)
-		if key != "" {
-			m, _ := item.(map[string]any)
-			name, _ = m[key].(string)
+// itemName returns the value of the field that identifies an item of a list, or "".
+func itemName(item any) string {
+	fields, _ := item.(map[string]any)
+	for _, key := range []string{"name", "type", "key"} {
+		if name, ok := fields[key].(string); ok {
+			return name
 		}
-		if _, exists := out["["+name+"]"]; exists || name == "" {
-			return nil, false
-		}
-		out["["+name+"]"] = item
 	}
-	return out, true
+	return ""
 }
 
 // sameQuantity reports whether two values of a resource request or limit are equal. The API server
