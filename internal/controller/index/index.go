@@ -1,5 +1,5 @@
 // Package index defines the field indexes of the cache. When an object changes, a watch uses them
-// to find the objects that refer to it. Each constant is the name of an index, and describes its keys.
+// to find the objects that refer to it.
 package index
 
 import (
@@ -20,45 +20,22 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
-// Indexes of PGDatabases by objects in their own namespace.
+// These indexes find objects by the names of other objects in their namespace. Each kind has its own
+// indexes, so several kinds can use the same name. keysOf says which fields they contain.
 const (
-	// PGDatabaseByBaoSecret is the name of the BaoSecret with the password.
-	PGDatabaseByBaoSecret = "spec.forProvider.owner.passwordFrom.baoSecretRef.name"
-	// PGDatabaseBySecret are the names of the Secrets with the password and for the login check.
-	PGDatabaseBySecret = "spec.forProvider.secrets"
-)
-
-// Indexes of PGLogins by objects in their own namespace.
-const (
-	// PGLoginByDatabase is the name of the PGDatabase.
-	PGLoginByDatabase = "spec.forProvider.databaseRef.name"
-	// PGLoginByBaoSecret is the name of the BaoSecret with the password.
-	PGLoginByBaoSecret = "spec.forProvider.passwordFrom.baoSecretRef.name"
-	// PGLoginBySecret are the names of the Secrets with the password and for the login check.
-	PGLoginBySecret = "spec.forProvider.secrets"
-)
-
-// BaoSecretBySecret finds BaoSecrets by the names of the Secrets in valueFrom.
-const BaoSecretBySecret = "spec.forProvider.data.valueFrom.secretKeyRef.name"
-
-// Indexes of SecretChecks by objects in their own namespace.
-const (
-	// SecretCheckBySecret is the name of the Secret.
-	SecretCheckBySecret = "spec.forProvider.secretRef.name"
-	// SecretCheckByExternalSecret is the name of the ExternalSecret.
-	SecretCheckByExternalSecret = "spec.forProvider.externalSecretRef.name"
-	// SecretCheckByWorkload are the names of the workloads, of any kind.
-	SecretCheckByWorkload = "spec.forProvider.workloadRefs"
-)
-
-// Indexes of on-call kinds by objects in their own namespace.
-const (
-	// ConfigByBootstrap is the name of the Bootstrap of a ProviderConfig.
-	ConfigByBootstrap = "spec.bootstrapRef.name"
-	// BootstrapBySecret is the name of the Secret with the administrator's API key.
-	BootstrapBySecret = "spec.forProvider.adminKeySecretRef.name"
-	// IntegrationBySecret is the name of the Secret for the webhook.
-	IntegrationBySecret = "spec.forProvider.secretName"
+	// BySecret finds PGDatabases, PGLogins, BaoSecrets, SecretChecks, Bootstraps and Integrations by
+	// the Secrets that they read or write.
+	BySecret = "secret"
+	// ByBaoSecret finds PGDatabases and PGLogins by the BaoSecret with their password.
+	ByBaoSecret = "baoSecret"
+	// PGLoginByDatabase finds PGLogins by their PGDatabase.
+	PGLoginByDatabase = "database"
+	// SecretCheckByExternalSecret finds SecretChecks by their ExternalSecret.
+	SecretCheckByExternalSecret = "externalSecret"
+	// SecretCheckByWorkload finds SecretChecks by their workloads, of any kind.
+	SecretCheckByWorkload = "workload"
+	// ConfigByBootstrap finds on-call ProviderConfigs by their Bootstrap.
+	ConfigByBootstrap = "bootstrap"
 )
 
 // Add adds the indexes of a kind, if it has any. Call it once, before the cache watches that kind.
@@ -94,34 +71,34 @@ func keysOf(o client.Object) map[string][]string {
 	case *postgresqlv1alpha1.PGDatabase:
 		p := &o.Spec.ForProvider
 		return map[string][]string{
-			connect.IndexConfig:   connect.ConfigKeyOf(o),
-			PGDatabaseByBaoSecret: {orZero(p.Owner.PasswordFrom.BaoSecretRef).Name},
-			PGDatabaseBySecret:    {orZero(p.Owner.PasswordFrom.SecretKeyRef).Name, orZero(p.LoginCheck).SecretRef.Name, orZero(orZero(p.Import).PasswordFrom).Name},
+			connect.IndexConfig: connect.ConfigKeyOf(o),
+			ByBaoSecret:         {orZero(p.Owner.PasswordFrom.BaoSecretRef).Name},
+			BySecret:            {orZero(p.Owner.PasswordFrom.SecretKeyRef).Name, orZero(p.LoginCheck).SecretRef.Name, orZero(orZero(p.Import).PasswordFrom).Name},
 		}
 	case *postgresqlv1alpha1.PGLogin:
 		p := &o.Spec.ForProvider
 		return map[string][]string{
 			connect.IndexConfig: connect.ConfigKeyOf(o),
 			PGLoginByDatabase:   {p.DatabaseRef.Name},
-			PGLoginByBaoSecret:  {orZero(p.PasswordFrom.BaoSecretRef).Name},
-			PGLoginBySecret:     {orZero(p.PasswordFrom.SecretKeyRef).Name, orZero(p.LoginCheck).SecretRef.Name},
+			ByBaoSecret:         {orZero(p.PasswordFrom.BaoSecretRef).Name},
+			BySecret:            {orZero(p.PasswordFrom.SecretKeyRef).Name, orZero(p.LoginCheck).SecretRef.Name},
 		}
 	case *openbaov1alpha1.BaoSecret:
 		secrets := make([]string, len(o.Spec.ForProvider.Data))
 		for i, d := range o.Spec.ForProvider.Data {
 			secrets[i] = orZero(d.ValueFrom).SecretKeyRef.Name
 		}
-		return map[string][]string{connect.IndexConfig: connect.ConfigKeyOf(o), BaoSecretBySecret: secrets}
+		return map[string][]string{connect.IndexConfig: connect.ConfigKeyOf(o), BySecret: secrets}
 	case *accessv1alpha1.Policy, *accessv1alpha1.KubernetesAuthRole, *accessv1alpha1.AppRole, *oncallv1alpha1.Team:
 		return map[string][]string{connect.IndexConfig: connect.ConfigKeyOf(o)}
 	case *oncallv1alpha1.ProviderConfig:
 		return map[string][]string{ConfigByBootstrap: {orZero(o.Spec.BootstrapRef).Name}}
 	case *oncallv1alpha1.Bootstrap:
-		return map[string][]string{BootstrapBySecret: {orZero(o.Spec.ForProvider.AdminKeySecretRef).Name}}
+		return map[string][]string{BySecret: {orZero(o.Spec.ForProvider.AdminKeySecretRef).Name}}
 	case *oncallv1alpha1.EscalationPolicy, *oncallv1alpha1.DeadmanSwitch:
 		return map[string][]string{ChildByTeam: TeamNameOf(o)}
 	case *oncallv1alpha1.Integration:
-		return map[string][]string{ChildByTeam: TeamNameOf(o), IntegrationBySecret: {o.SecretName()}}
+		return map[string][]string{ChildByTeam: TeamNameOf(o), BySecret: {o.SecretName()}}
 	case *secretsv1alpha1.SecretCheck:
 		p := &o.Spec.ForProvider
 		workloads := make([]string, len(p.WorkloadRefs))
@@ -129,7 +106,7 @@ func keysOf(o client.Object) map[string][]string {
 			workloads[i] = w.Name
 		}
 		return map[string][]string{
-			SecretCheckBySecret:         {p.SecretRef.Name},
+			BySecret:                    {p.SecretRef.Name},
 			SecretCheckByExternalSecret: {orZero(p.ExternalSecretRef).Name},
 			SecretCheckByWorkload:       workloads,
 		}

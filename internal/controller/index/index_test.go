@@ -22,10 +22,10 @@ func TestKeys(t *testing.T) {
 		forProvider, index string
 		want               []string
 	}{
-		{&postgresqlv1alpha1.PGDatabase{}, `{owner: {passwordFrom: {baoSecretRef: {name: a}}}}`, PGDatabaseByBaoSecret, []string{"a"}},
-		{&postgresqlv1alpha1.PGLogin{}, secrets, PGLoginBySecret, []string{"a", "b"}},
-		{&postgresqlv1alpha1.PGLogin{}, secrets, PGLoginByBaoSecret, nil},
-		{&openbaov1alpha1.BaoSecret{}, `{data: [{}, {valueFrom: {secretKeyRef: {name: a}}}]}`, BaoSecretBySecret, []string{"a"}},
+		{&postgresqlv1alpha1.PGDatabase{}, `{owner: {passwordFrom: {baoSecretRef: {name: a}}}}`, ByBaoSecret, []string{"a"}},
+		{&postgresqlv1alpha1.PGLogin{}, secrets, BySecret, []string{"a", "b"}},
+		{&postgresqlv1alpha1.PGLogin{}, secrets, ByBaoSecret, nil},
+		{&openbaov1alpha1.BaoSecret{}, `{data: [{}, {valueFrom: {secretKeyRef: {name: a}}}]}`, BySecret, []string{"a"}},
 		{&secretsv1alpha1.SecretCheck{}, `{workloadRefs: [{kind: Deployment, name: a}]}`, SecretCheckByWorkload, []string{"a"}},
 	} {
 		keys := Of(tc.object)[tc.index]

@@ -120,8 +120,8 @@ func newProvider(t *testing.T, objects ...client.Object) *provider {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "system", Name: "login"}, Data: map[string][]byte{"token": []byte(token)},
 	})
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
-		WithIndex(&postgresqlv1alpha1.PGDatabase{}, index.PGDatabaseByBaoSecret, func(client.Object) []string { return nil }).
-		WithIndex(&postgresqlv1alpha1.PGLogin{}, index.PGLoginByBaoSecret, func(client.Object) []string { return nil }).Build()
+		WithIndex(&postgresqlv1alpha1.PGDatabase{}, index.ByBaoSecret, func(client.Object) []string { return nil }).
+		WithIndex(&postgresqlv1alpha1.PGLogin{}, index.ByBaoSecret, func(client.Object) []string { return nil }).Build()
 	p := &provider{kube: kube}
 	p.restart()
 	return p

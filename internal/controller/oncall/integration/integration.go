@@ -47,7 +47,7 @@ var Kind = child.Kind[*v1alpha1.Integration]{
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	writersOfSecret := func(ctx context.Context, s client.Object) []reconcile.Request {
 		return setup.ListKeys(ctx, mgr.GetClient(), &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()),
-			client.MatchingFields{index.IntegrationBySecret: s.GetName()})
+			client.MatchingFields{index.BySecret: s.GetName()})
 	}
 	return child.Setup(mgr, o, Kind, setup.WatchSecrets(writersOfSecret))
 }

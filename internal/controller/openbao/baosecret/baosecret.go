@@ -79,7 +79,7 @@ func overdue(mg resource.Managed) bool {
 func usersOf(kube client.Reader) handler.MapFunc {
 	return func(ctx context.Context, s client.Object) []reconcile.Request {
 		l := &v1alpha1.BaoSecretList{}
-		if err := kube.List(ctx, l, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BaoSecretBySecret: s.GetName()}); err != nil {
+		if err := kube.List(ctx, l, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BySecret: s.GetName()}); err != nil {
 			return nil
 		}
 		return setup.Keys(l.GetItems()...)

@@ -113,14 +113,14 @@ type user struct {
 func (e *external) users(ctx context.Context, mg *v1alpha1.BaoSecret) ([]user, error) {
 	databases, logins := &postgresqlv1alpha1.PGDatabaseList{}, &postgresqlv1alpha1.PGLoginList{}
 	var out []user
-	err := e.kube.List(ctx, databases, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.PGDatabaseByBaoSecret: mg.GetName()})
+	err := e.kube.List(ctx, databases, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.ByBaoSecret: mg.GetName()})
 	if err != nil {
 		return nil, fmt.Errorf("cannot list PGDatabases: %w", err)
 	}
 	for i := range databases.Items {
 		out = append(out, user{&databases.Items[i], postgresqlv1alpha1.PGDatabaseKind})
 	}
-	if err := e.kube.List(ctx, logins, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.PGLoginByBaoSecret: mg.GetName()}); err != nil {
+	if err := e.kube.List(ctx, logins, client.InNamespace(mg.GetNamespace()), client.MatchingFields{index.ByBaoSecret: mg.GetName()}); err != nil {
 		return nil, fmt.Errorf("cannot list PGLogins: %w", err)
 	}
 	for i := range logins.Items {

@@ -57,10 +57,10 @@ func newExternal(t *testing.T, c *openbao.Client, objects ...client.Object) *ext
 		}
 	}
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
-		WithIndex(&postgresqlv1alpha1.PGDatabase{}, index.PGDatabaseByBaoSecret, func(o client.Object) []string {
+		WithIndex(&postgresqlv1alpha1.PGDatabase{}, index.ByBaoSecret, func(o client.Object) []string {
 			return []string{o.(*postgresqlv1alpha1.PGDatabase).Spec.ForProvider.Owner.PasswordFrom.BaoSecretRef.Name}
 		}).
-		WithIndex(&postgresqlv1alpha1.PGLogin{}, index.PGLoginByBaoSecret, func(o client.Object) []string {
+		WithIndex(&postgresqlv1alpha1.PGLogin{}, index.ByBaoSecret, func(o client.Object) []string {
 			return []string{o.(*postgresqlv1alpha1.PGLogin).Spec.ForProvider.PasswordFrom.BaoSecretRef.Name}
 		}).Build()
 	return &external{

@@ -45,7 +45,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 		return fmt.Errorf("cannot register metrics of PGDatabases: %w", err)
 	}
 	c := &connector{role.NewConnector(mgr, o, v1alpha1.PGDatabaseGroupVersionKind), meter}
-	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGDatabase{}, &v1alpha1.PGDatabaseList{}, index.PGDatabaseBySecret, index.PGDatabaseByBaoSecret))
+	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGDatabase{}, &v1alpha1.PGDatabaseList{}, index.BySecret, index.ByBaoSecret))
 }
 
 // NewReconciler returns the reconciler of PGDatabases for tests without a control plane.

@@ -32,7 +32,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	if err := metrics.Registry.Register(role.OverdueMetric(c.Kube, v1alpha1.PGLoginKind, list)); err != nil {
 		return fmt.Errorf("cannot register metrics of PGLogins: %w", err)
 	}
-	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGLogin{}, list, index.PGLoginBySecret, index.PGLoginByBaoSecret), func(b *builder.Builder) {
+	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGLogin{}, list, index.BySecret, index.ByBaoSecret), func(b *builder.Builder) {
 		b.Watches(&v1alpha1.PGDatabase{}, c.EnqueueUsers(list, index.PGLoginByDatabase), builder.WithPredicates(predicate.Funcs{UpdateFunc: databaseChanged}))
 	})
 }

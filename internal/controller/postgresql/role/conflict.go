@@ -47,8 +47,8 @@ func (c *Connector) deliveredFor(ctx context.Context, secret client.Object) (typ
 func (c *Connector) missingSecretConflict(ctx context.Context, mg setup.Object, secret string, composite types.UID) (conflict, err error) {
 	databases, logins, namespace := &v1alpha1.PGDatabaseList{}, &v1alpha1.PGLoginList{}, client.InNamespace(mg.GetNamespace())
 	if err := errors.Join(
-		c.Kube.List(ctx, databases, namespace, client.MatchingFields{index.PGDatabaseBySecret: secret}),
-		c.Kube.List(ctx, logins, namespace, client.MatchingFields{index.PGLoginBySecret: secret}),
+		c.Kube.List(ctx, databases, namespace, client.MatchingFields{index.BySecret: secret}),
+		c.Kube.List(ctx, logins, namespace, client.MatchingFields{index.BySecret: secret}),
 	); err != nil {
 		return nil, fmt.Errorf("cannot list the users of Secret %q: %w", secret, err)
 	}

@@ -93,8 +93,8 @@ func newClient(t *testing.T, objects ...client.Object) *Client {
 		}
 	}
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
-		WithIndex(&v1alpha1.PGDatabase{}, index.PGDatabaseBySecret, secretsOf).
-		WithIndex(&v1alpha1.PGLogin{}, index.PGLoginBySecret, func(o client.Object) []string {
+		WithIndex(&v1alpha1.PGDatabase{}, index.BySecret, secretsOf).
+		WithIndex(&v1alpha1.PGLogin{}, index.BySecret, func(o client.Object) []string {
 			return []string{o.(*v1alpha1.PGLogin).Spec.ForProvider.LoginCheck.SecretRef.Name}
 		}).Build()
 	return &Client{

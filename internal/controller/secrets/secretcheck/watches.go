@@ -33,9 +33,9 @@ func (c *Connector) watch(mgr ctrl.Manager, b *builder.Builder) {
 	enqueue := func(field string) handler.EventHandler {
 		return handler.EnqueueRequestsFromMapFunc(setup.Referrers(kube, &v1alpha1.SecretCheckList{}, field))
 	}
-	b.WatchesMetadata(&corev1.Secret{}, enqueue(index.SecretCheckBySecret))
+	b.WatchesMetadata(&corev1.Secret{}, enqueue(index.BySecret))
 	b.Watches(&v1alpha1.SecretAccessGrant{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		bySecret := client.MatchingFields{index.SecretCheckBySecret: o.(*v1alpha1.SecretAccessGrant).Spec.SecretName}
+		bySecret := client.MatchingFields{index.BySecret: o.(*v1alpha1.SecretAccessGrant).Spec.SecretName}
 		return setup.ListKeys(ctx, kube, &v1alpha1.SecretCheckList{}, client.InNamespace(o.GetNamespace()), bySecret)
 	}))
 
