@@ -141,8 +141,8 @@ func TestTerdutShares(t *testing.T) {
 			t.Errorf("a key: %v", err)
 		}
 	}
-	if len(x.clients) != 1 {
-		t.Errorf("got %d clients for one server, want 1", len(x.clients))
+	if x.clients.Len() != 1 {
+		t.Errorf("got %d clients for one server, want 1", x.clients.Len())
 	}
 	for name, bad := range map[string][2]string{"Endpoint": {"ftp://x", ""}, "CABundle": {"https://x", "no certificate"}} {
 		if _, err := x.Client(bad[0], bad[1], ""); ReasonOf(err, "") != v1alpha1.ReasonConfigNotReady {

@@ -3,8 +3,9 @@ package connect
 import (
 	"fmt"
 	"strings"
-	"sync"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/cache"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -12,28 +13,22 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 )
 
-// idleTimeout is how long an unused client is kept.
-const idleTimeout = time.Hour
+// clientTTL is how long a client is shared. Its connections close when they are idle.
+const clientTTL = time.Hour
 
 // Terdut shares connections to an on-call server among all its API keys.
 type Terdut struct {
 	// Adjust can change the configuration of new clients. Tests use it to inject faults.
 	Adjust func(*terdut.Config)
 
-	mu      sync.Mutex
-	clients map[terdutServer]*terdutClient
+	// clients has a *terdut.Client without a key for each terdutServer.
+	clients *cache.Expiring
 }
 
-// terdutServer is the key for shared connections.
-type terdutServer struct{ endpoint, ca string }
-
-type terdutClient struct {
-	client   *terdut.Client
-	lastUsed time.Time
-}
+type terdutServer struct{ endpoint, caBundle string }
 
 // NewTerdut returns a Terdut.
-func NewTerdut() *Terdut { return &Terdut{clients: map[terdutServer]*terdutClient{}} }
+func NewTerdut() *Terdut { return &Terdut{clients: cache.NewExpiring()} }
 
 // Client returns a client for a server. The API key can be empty. It does not connect to the
 // server.
@@ -42,30 +37,20 @@ func (t *Terdut) Client(endpoint, caBundle string, token terdut.Secret) (*terdut
 	if strings.ContainsFunc(string(token), func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, WithReason(fmt.Errorf("the API key must only have printable ASCII characters without spaces"), ReasonConfigNotReady)
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now, key := time.Now(), terdutServer{endpoint: endpoint, ca: caBundle}
-	for k, c := range t.clients {
-		if k != key && now.Sub(c.lastUsed) > idleTimeout {
-			c.client.Close()
-			delete(t.clients, k)
-		}
+	server := terdutServer{endpoint: endpoint, caBundle: caBundle}
+	if cl, ok := t.clients.Get(server); ok {
+		return cl.(*terdut.Client).WithToken(token), nil
 	}
-	c := t.clients[key]
-	if c == nil {
-		cfg := terdut.Config{Endpoint: endpoint, CABundle: []byte(caBundle)}
-		if t.Adjust != nil {
-			t.Adjust(&cfg)
-		}
-		cl, err := terdut.New(cfg)
-		if err != nil {
-			return nil, WithReason(err, ReasonConfigNotReady)
-		}
-		c = &terdutClient{client: cl}
-		t.clients[key] = c
+	cfg := terdut.Config{Endpoint: endpoint, CABundle: []byte(caBundle)}
+	if t.Adjust != nil {
+		t.Adjust(&cfg)
 	}
-	c.lastUsed = now
-	return c.client.WithToken(token), nil
+	cl, err := terdut.New(cfg)
+	if err != nil {
+		return nil, WithReason(err, ReasonConfigNotReady)
+	}
+	t.clients.Set(server, cl, clientTTL)
+	return cl.WithToken(token), nil
 }
 
 // TerdutReason returns the condition reason for an error of an on-call server.

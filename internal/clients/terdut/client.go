@@ -124,7 +124,3 @@ func (c *Client) Endpoint() string { return c.base.String() }
 
 // Format keeps the key out of logs and errors.
 func (c Client) Format(s fmt.State, _ rune) { _, _ = fmt.Fprintf(s, "(client of %s)", c.base) }
-
-// Close closes idle connections, also those of clients that share them. A closed client can still
-// be used.
-func (c *Client) Close() { c.http.CloseIdleConnections() }

@@ -5,6 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
+	"slices"
+	"strings"
 )
 
 // A DeadmanSwitch raises an alert when another alert stops arriving.
@@ -35,6 +38,24 @@ type DeadmanSwitchParameters struct {
 	Timeout Duration `json:"timeout"`
 	// Severity of the alert that is raised.
 	Severity string `json:"severity"`
+}
+
+// quotedValue matches a value in double quotes. A backslash escapes the next character.
+const quotedValue = `"(?:\\.|[^"])*"?`
+
+var (
+	quotedValueOrSpace = regexp.MustCompile(`(` + quotedValue + `)|[\s\pZ]`)
+	labelMatcher       = regexp.MustCompile(`(?:` + quotedValue + `|[^,])+`)
+)
+
+// CanonicalMatcher returns a matcher with sorted labels and without spaces. The server uses this
+// form as the default name of a switch (assumed). Commas and spaces in double quotes belong to the
+// value.
+func CanonicalMatcher(m string) string {
+	withoutSpaces := quotedValueOrSpace.ReplaceAllString(m, "$1")
+	labels := labelMatcher.FindAllString(withoutSpaces, -1)
+	slices.Sort(labels)
+	return strings.Join(labels, ",")
 }
 
 func switchesPath(team int64) string   { return teamPath(team) + "/deadman/switches" }

@@ -69,7 +69,6 @@ func newClient(t *testing.T, endpoint string, token terdut.Secret, mods ...func(
 	if err != nil {
 		t.Fatalf("New(...): %v", err)
 	}
-	t.Cleanup(c.Close)
 	return c.WithToken(token)
 }
 

@@ -270,6 +270,7 @@ func TestCanonicalMatcher(t *testing.T) {
 	for in, want := range map[string]string{
 		"alertname=Watchdog,cluster=prod": "alertname=Watchdog,cluster=prod", " cluster = prod ,alertname=Watchdog": "alertname=Watchdog,cluster=prod",
 		`b=~"x, y",a="1 \" 2"`: `a="1 \" 2",b=~"x, y"`, "a=b,": "a=b", "": "", "b!=1,a!~2": "a!~2,b!=1",
+		`b="x\\", a=1`: `a=1,b="x\\"`, `b=1, a="open, end`: `a="open, end,b=1`, "b=1,\n\ta=2": "a=2,b=1",
 	} {
 		if got := terdut.CanonicalMatcher(in); got != want || terdut.CanonicalMatcher(got) != want {
 			t.Errorf("%q: want %q, got %q", in, want, got)
