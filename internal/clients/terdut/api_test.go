@@ -21,7 +21,7 @@ func TestKeys(t *testing.T) {
 	next := w.instance.WithToken(k.Key)
 	check(t, w.instance.RenameTeam(w.ctx, w.id, "old-key"))
 	keys := must(next.ServiceAccountKeys(w.ctx, w.account.ID))(t)
-	if len(keys) != 2 {
+	if len(keys.IDs) != 2 {
 		t.Errorf("want two keys with times, got %v", keys)
 	}
 	check(t, next.DeleteServiceAccountKey(w.ctx, w.account.ID, w.account.Key.ID))

@@ -23,7 +23,7 @@ func (c *Client) Healthy(ctx context.Context) (protocol string, err error) {
 func (c *Client) Describe(ctx context.Context, account int64) (string, error) {
 	var v struct{ Version string }
 	versionErr := c.do(ctx, request{operation: "read version", method: http.MethodGet, path: "/api/version", optional: true}, &v)
-	_, keysErr := c.ServiceAccountKeys(ctx, account)
+	keys, keysErr := c.ServiceAccountKeys(ctx, account)
 	// No team has this id.
 	teamErr := c.do(ctx, request{operation: "read team", method: http.MethodGet, path: teamPath(math.MaxInt32), optional: true}, nil)
 	for _, err := range []error{versionErr, keysErr, teamErr} {
@@ -35,7 +35,7 @@ func (c *Client) Describe(ctx context.Context, account int64) (string, error) {
 	if text := c.printable(v.Version); text != "" {
 		facts = append(facts, "server version "+text)
 	}
-	if IsUnsupported(keysErr) {
+	if keys.Unsupported {
 		facts = append(facts, "not supported: list keys")
 	}
 	if IsUnsupported(teamErr) {

@@ -40,12 +40,18 @@ type NewServiceAccount struct {
 	OtherKey bool `json:"-"`
 }
 
-// A KeyInfo describes an existing key.
-type KeyInfo struct {
+// A KeyList has the ids of the keys of an account.
+type KeyList struct {
+	IDs []int64
+	// Unsupported is true if the server cannot list keys.
+	Unsupported bool
+}
+
+type listedKey struct {
 	ID int64 `json:"id"`
 }
 
-func (k KeyInfo) id() int64 { return k.ID }
+func (k listedKey) id() int64 { return k.ID }
 
 func accountPath(id int64) string { return fmt.Sprintf("/api/service-accounts/%d", id) }
 
@@ -142,12 +148,20 @@ func (c *Client) CreateServiceAccountKey(ctx context.Context, account int64) (*A
 	return new(k.key(k.ID)), err
 }
 
-// ServiceAccountKeys returns the keys of an account (assumed). The error satisfies IsUnsupported if
-// the server cannot list keys.
-func (c *Client) ServiceAccountKeys(ctx context.Context, account int64) ([]KeyInfo, error) {
+// ServiceAccountKeys returns the keys of an account (assumed). Without an error, the server has
+// accepted the key of the client, even if it cannot list keys.
+func (c *Client) ServiceAccountKeys(ctx context.Context, account int64) (KeyList, error) {
 	r := get(accountPath(account)+"/keys", "list keys of service account %d", account)
 	r.optional = true
-	return list[KeyInfo](ctx, c, r)
+	keys, err := list[listedKey](ctx, c, r)
+	if IsUnsupported(err) {
+		return KeyList{Unsupported: true}, nil
+	}
+	ids := make([]int64, len(keys))
+	for i, k := range keys {
+		ids[i] = k.ID
+	}
+	return KeyList{IDs: ids}, err
 }
 
 // DeleteServiceAccountKey revokes a key.

@@ -22,7 +22,7 @@ func TestVariants(t *testing.T) {
 			k := must(w.instance.CreateServiceAccountKey(w.ctx, w.account.ID))(t)
 			check(t, w.instance.WithToken(k.Key).Verify(w.ctx))
 			keys, err := w.instance.ServiceAccountKeys(w.ctx, w.account.ID)
-			if known := slices.Contains(keys, terdut.KeyInfo{ID: k.ID}); known != v.KeyList || terdut.IsUnsupported(err) == v.KeyList {
+			if known := slices.Contains(keys.IDs, k.ID); err != nil || known != v.KeyList || keys.Unsupported == v.KeyList {
 				t.Errorf("keys %v: %v", keys, err)
 			}
 			check(t, w.instance.DeleteServiceAccountKey(w.ctx, w.account.ID, k.ID))

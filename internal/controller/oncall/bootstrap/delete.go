@@ -106,18 +106,18 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 }
 
 // readAccountState reads the keys of the account from the server and derives its state.
-func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, keyList, error) {
+func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, terdut.KeyList, error) {
 	cred := e.cred
 	if cred.ServiceAccountID == 0 {
 		// The id was never stored. The account is this object's only if it has sent a create.
 		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 		if a == nil {
-			return removed, keyList{}, err
+			return removed, terdut.KeyList{}, err
 		}
 		cred.ServiceAccountID = a.ID
 		cred.AccountExisted = !cred.CreatingAccount
 	}
-	list, err := e.listKeys(ctx, cl)
+	list, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
 	ownKeyRevoked := terdut.IsUnauthorized(err) && cred.DeletingAccount
 	if terdut.IsNotFound(err) || ownKeyRevoked {
 		return removed, list, nil
@@ -125,7 +125,7 @@ func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap,
 	if err != nil {
 		return 0, list, err
 	}
-	mayHaveOtherKeys := list.unsupported || slices.ContainsFunc(list.keys, func(k terdut.KeyInfo) bool { return !e.ownsKey(k.ID) })
+	mayHaveOtherKeys := list.Unsupported || slices.ContainsFunc(list.IDs, func(id int64) bool { return !e.ownsKey(id) })
 	if !cred.AccountExisted && !mayHaveOtherKeys {
 		return exclusive, list, nil
 	}
@@ -139,7 +139,7 @@ func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap,
 
 // deleteAccountOrKeys deletes an exclusive account. If the account is shared, or the server cannot
 // delete accounts, it revokes the keys of this object instead.
-func (e *external) deleteAccountOrKeys(ctx context.Context, cl *terdut.Client, state accountState, list keyList) error {
+func (e *external) deleteAccountOrKeys(ctx context.Context, cl *terdut.Client, state accountState, list terdut.KeyList) error {
 	if state == exclusive {
 		if err := cl.DeleteServiceAccount(ctx, e.cred.ServiceAccountID); !terdut.IsUnsupported(err) {
 			return err

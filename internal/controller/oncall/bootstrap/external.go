@@ -31,7 +31,7 @@ type external struct {
 
 	// Observe sets the following fields for Update and Delete.
 	keyRefused bool // The server does not accept the stored key.
-	keys       keyList
+	keys       terdut.KeyList
 	inUse      bool // A Team blocks the deletion.
 }
 
@@ -62,7 +62,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 // is left.
 func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	c := e.cred
-	keys, err := e.listKeys(ctx, e.server.WithToken(c.Token))
+	keys, err := e.server.WithToken(c.Token).ServiceAccountKeys(ctx, c.ServiceAccountID)
 	if isKeyRefused(err) {
 		e.keyRefused = true
 		if err := e.checkStateLost(ctx, mg); err != nil {
@@ -78,7 +78,7 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	}
 	e.keys = keys
 	specChanged := c.Trigger != trigger(mg) || c.CABundle != e.caBundle
-	revocationPending := c.RetiredKeyID != 0 || (c.MayHaveStrayKeys && !keys.unsupported)
+	revocationPending := c.RetiredKeyID != 0 || (c.MayHaveStrayKeys && !keys.Unsupported)
 	recovered := c.RejectedKeyVersion != "" // The stored key was refused and works again. Update clears this.
 	if specChanged || revocationPending || recovered {
 		return report.Outdated, nil

@@ -20,31 +20,12 @@ import (
 // before its request. A first attempt with a definite result clears the flag. Otherwise the flag
 // stays set through all retries, until the stray keys are revoked.
 
-// A keyList has the keys of the account on the server.
-type keyList struct {
-	keys []terdut.KeyInfo
-	// unsupported is true if the server cannot list keys.
-	unsupported bool
-}
-
-func (l keyList) has(id int64) bool { return slices.Contains(l.keys, terdut.KeyInfo{ID: id}) }
-
-// listKeys reads the keys of the account. Without an error, the server has accepted the key of the
-// client, even if it cannot list keys.
-func (e *external) listKeys(ctx context.Context, cl *terdut.Client) (keyList, error) {
-	keys, err := cl.ServiceAccountKeys(ctx, e.cred.ServiceAccountID)
-	if terdut.IsUnsupported(err) {
-		return keyList{unsupported: true}, nil
-	}
-	return keyList{keys: keys}, err
-}
-
 // rotate creates a new key if the spec requests one, and then revokes the unused keys.
-func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed keyList) error {
+func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed terdut.KeyList) error {
 	if e.cred.Trigger == trigger(mg) {
 		return e.finishRotation(ctx, mg, observed)
 	}
-	if observed.has(e.cred.KeyID) {
+	if slices.Contains(observed.IDs, e.cred.KeyID) {
 		// Finish the last rotation and clear its flag, so that createKey stores a new LastKeyID. With
 		// the old one, keys that other control planes have created since would count as stray.
 		if err := e.finishRotation(ctx, mg, observed); err != nil {
@@ -55,7 +36,7 @@ func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed 
 	if err := e.createKey(ctx, mg, e.server.WithToken(e.cred.Token)); err != nil {
 		return err
 	}
-	list, err := e.listKeys(ctx, e.server.WithToken(e.cred.Token)) // This verifies the new key.
+	list, err := e.server.WithToken(e.cred.Token).ServiceAccountKeys(ctx, e.cred.ServiceAccountID) // This verifies the new key.
 	if err != nil {
 		return err
 	}
@@ -76,14 +57,14 @@ func (e *external) ownsKey(id int64) bool {
 }
 
 // unusedKeys returns the retired and the stray keys.
-func (e *external) unusedKeys(list keyList) []int64 {
+func (e *external) unusedKeys(list terdut.KeyList) []int64 {
 	var ids []int64
-	if list.unsupported && e.cred.RetiredKeyID != 0 {
+	if list.Unsupported && e.cred.RetiredKeyID != 0 {
 		ids = append(ids, e.cred.RetiredKeyID)
 	}
-	for _, k := range list.keys {
-		if k.ID != e.cred.KeyID && e.ownsKey(k.ID) {
-			ids = append(ids, k.ID)
+	for _, id := range list.IDs {
+		if id != e.cred.KeyID && e.ownsKey(id) {
+			ids = append(ids, id)
 		}
 	}
 	return ids
@@ -103,14 +84,14 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 	}
 	firstAttempt := !cred.MayHaveStrayKeys
 	if firstAttempt {
-		list, err := e.listKeys(ctx, cl)
+		list, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
 		if err != nil {
 			return err
 		}
 		// If the server cannot list keys, stray keys remain. No client has ever received them.
-		cred.MayHaveStrayKeys, cred.LastKeyID = !list.unsupported, 0
-		for _, k := range list.keys {
-			cred.LastKeyID = max(cred.LastKeyID, k.ID)
+		cred.MayHaveStrayKeys, cred.LastKeyID = !list.Unsupported, 0
+		for _, id := range list.IDs {
+			cred.LastKeyID = max(cred.LastKeyID, id)
 		}
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
@@ -147,7 +128,7 @@ func (e *external) storeKey(ctx context.Context, mg *v1alpha1.Bootstrap, account
 }
 
 // finishRotation revokes the unused keys, and saves the credential if it has changed.
-func (e *external) finishRotation(ctx context.Context, mg *v1alpha1.Bootstrap, list keyList) error {
+func (e *external) finishRotation(ctx context.Context, mg *v1alpha1.Bootstrap, list terdut.KeyList) error {
 	previous := *e.cred
 	if err := e.revokeUnusedKeys(ctx, mg, list); err != nil {
 		return err
@@ -162,8 +143,8 @@ func (e *external) finishRotation(ctx context.Context, mg *v1alpha1.Bootstrap, l
 
 // revokeUnusedKeys revokes the unused keys. It removes them from e.cred only when they are known to
 // be gone, which usually takes the list of the next reconcile.
-func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, list keyList) error {
-	if !list.unsupported && !list.has(e.cred.KeyID) {
+func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, list terdut.KeyList) error {
+	if !list.Unsupported && !slices.Contains(list.IDs, e.cred.KeyID) {
 		return nil // A list without the current key is not reliable.
 	}
 	cred, cl := e.cred, e.server.WithToken(e.cred.Token)
@@ -174,7 +155,7 @@ func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap,
 		}
 		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", id, cred.ServiceAccountID)
 	}
-	if list.unsupported {
+	if list.Unsupported {
 		// Without a list, ForgetRetiredKey verifies that the server rejects the key. MayHaveStrayKeys
 		// stays set, in case a later version of the server can list keys.
 		return cred.ForgetRetiredKey(ctx, cl)

@@ -226,18 +226,15 @@ func (e *external) revokeKeys(ctx context.Context, mg *v1alpha1.Team) error {
 		return err
 	}
 	keys, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
-	if terdut.IsUnsupported(err) {
-		keys = []terdut.KeyInfo{{ID: cred.RetiredKeyID}}
-	} else if err != nil {
+	if err != nil {
 		return err
 	}
-	for _, k := range keys {
-		if k.ID == cred.KeyID {
-			continue
-		}
-		if err := e.revoke(ctx, mg, cred.ServiceAccountID, k.ID); err != nil {
-			return err
-		}
+	if keys.Unsupported {
+		keys.IDs = []int64{cred.RetiredKeyID}
+	}
+	others := slices.DeleteFunc(keys.IDs, func(id int64) bool { return id == cred.KeyID })
+	if err := e.revoke(ctx, mg, cred.ServiceAccountID, others...); err != nil {
+		return err
 	}
 	if cred.RetiredKeyID == 0 {
 		return nil
@@ -248,16 +245,19 @@ func (e *external) revokeKeys(ctx context.Context, mg *v1alpha1.Team) error {
 	return e.store.Save(ctx, cred)
 }
 
-// revoke revokes a key if it exists. No key has the id 0.
-func (e *external) revoke(ctx context.Context, mg *v1alpha1.Team, account, key int64) error {
-	if key == 0 {
-		return nil
+// revoke revokes the keys that exist. It skips the id 0, which stands for no key.
+func (e *external) revoke(ctx context.Context, mg *v1alpha1.Team, account int64, keys ...int64) error {
+	for _, key := range keys {
+		if key == 0 {
+			continue
+		}
+		if err := e.server.Client.DeleteServiceAccountKey(ctx, account, key); err == nil {
+			e.Event(mg, reasonRevoked, "revoked key %d of service account %d", key, account)
+		} else if !terdut.IsNotFound(err) {
+			return err
+		}
 	}
-	err := e.server.Client.DeleteServiceAccountKey(ctx, account, key)
-	if err == nil {
-		e.Event(mg, reasonRevoked, "revoked key %d of service account %d", key, account)
-	}
-	return terdut.IgnoreNotFound(err)
+	return nil
 }
 
 // deleteAccount deletes the service account. If the server cannot do that, it revokes all known
@@ -272,14 +272,8 @@ func (e *external) deleteAccount(ctx context.Context, mg *v1alpha1.Team) error {
 	if !terdut.IsUnsupported(err) && !terdut.IsNotFound(err) {
 		return err
 	}
-	keys := e.facts.keys
-	if len(keys) == 0 {
-		keys = []terdut.KeyInfo{{ID: e.cred.RetiredKeyID}, {ID: e.cred.KeyID}}
+	if len(e.facts.keys) == 0 { // The server may be unable to list them.
+		return e.revoke(ctx, mg, id, e.cred.RetiredKeyID, e.cred.KeyID)
 	}
-	for _, k := range keys {
-		if err := e.revoke(ctx, mg, id, k.ID); err != nil {
-			return err
-		}
-	}
-	return nil
+	return e.revoke(ctx, mg, id, e.facts.keys...)
 }

@@ -27,7 +27,7 @@ func TestDecide(t *testing.T) {
 	}
 	team := terdut.Team{ID: 7, Name: "platform"}
 	ready := facts{
-		teams: []terdut.Team{team}, account: &terdut.ServiceAccount{ID: 3, TeamID: 7}, keys: []terdut.KeyInfo{{ID: 5}}, keyWorks: true,
+		teams: []terdut.Team{team}, account: &terdut.ServiceAccount{ID: 3, TeamID: 7}, keys: []int64{5}, keyWorks: true,
 	}
 	// hidden returns a spec with groups that were set for a team.
 	hidden := func(made string) func(*v1alpha1.Team) {
@@ -116,7 +116,7 @@ func TestDecide(t *testing.T) {
 		"Rotation": {
 			spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.KeyRotation = &v1alpha1.KeyRotation{Trigger: "2"} }, want: []step{createKey, revokeKeys},
 		},
-		"SecondKey":    {facts: func(f *facts) { f.keys = append(f.keys, terdut.KeyInfo{ID: 6}) }, want: []step{revokeKeys}},
+		"SecondKey":    {facts: func(f *facts) { f.keys = append(f.keys, 6) }, want: []step{revokeKeys}},
 		"GroupsInSpec": {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: &config.Name} }, want: []step{setGroups}},
 		"GroupsHidden": {
 			spec: hidden("made"), facts: func(f *facts) { f.teams = []terdut.Team{{ID: 7, Name: "platform", HidesGroups: true}} },

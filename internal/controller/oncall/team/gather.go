@@ -24,8 +24,8 @@ type facts struct {
 	managedBy map[int64]string
 	// account is the service account that the provider has created for the team, or nil.
 	account *terdut.ServiceAccount
-	// keys of the account, if the server can list them.
-	keys []terdut.KeyInfo
+	// keys are the ids of the account's keys, if the server can list them.
+	keys []int64
 	// keyWorks is true if the server accepts the stored key, and it belongs to the account.
 	keyWorks bool
 }
@@ -70,10 +70,10 @@ func (e *external) gatherAccount(ctx context.Context, mg *v1alpha1.Team) error {
 		return err
 	}
 	keys, err := cl.ServiceAccountKeys(ctx, account.ID)
-	if err != nil && !terdut.IsUnsupported(err) {
+	if err != nil {
 		return err
 	}
-	e.facts.account, e.facts.keys = account, keys
+	e.facts.account, e.facts.keys = account, keys.IDs
 	// Only send the key to the endpoint that it was created for.
 	if cred.Complete() && cred.Endpoint == e.server.Endpoint && cred.ServiceAccountID == account.ID {
 		err := cl.WithToken(cred.Token).Verify(ctx)
