@@ -158,7 +158,7 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 	case a == nil:
 		return e.createAccount(ctx, mg, cl)
 	case a.Scope != terdut.ScopeInstance:
-		return report.Stopped(v1alpha1.ReasonConflict,
+		return report.Blocked(v1alpha1.ReasonConflict,
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
 	if a.ID != cred.ServiceAccountID {

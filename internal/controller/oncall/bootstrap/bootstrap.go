@@ -110,9 +110,8 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Bootstrap) (manage
 		return nil, err
 	}
 	e := &external{connector: c, cred: cred, caBundle: ptr.Deref(mg.Spec.ForProvider.CABundle, "")}
-	if meta.WasDeleted(mg) {
-		return e, nil // An invalid endpoint must not block the deletion.
+	if !meta.WasDeleted(mg) { // An invalid endpoint must not block the deletion.
+		e.server, err = c.terdut.Client(mg.Spec.ForProvider.Endpoint, e.caBundle, "")
 	}
-	e.server, err = c.terdut.Client(mg.Spec.ForProvider.Endpoint, e.caBundle, "")
-	return e, err
+	return report.ErrorsAsConditions(c.Reporter, e), err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
+	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
@@ -35,20 +36,16 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.Bootstrap) (
 	team, err := e.blockingTeam(ctx, mg)
 	e.inUse = team != ""
 	if e.inUse {
-		return e.Stop(mg, v1alpha1.ReasonInUse, fmt.Sprintf("Team %q uses this account: it must be deleted first", team)), nil
+		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonInUse, "Team %q uses this account: it must be deleted first", team)
 	}
-	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, e.Fail(mg, err)
+	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, err
 }
 
 // Delete deletes the account and the credential, which is the Secret with its API key. With the
 // policy Retain, it keeps both for the next Bootstrap with this name and server.
-func (e *external) Delete(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalDelete, error) {
-	return managed.ExternalDelete{}, e.Fail(mg, e.delete(ctx, mg))
-}
-
-func (e *external) delete(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+func (e *external) Delete(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	switch {
-	case e.inUse:
+	case e.inUse: // Observe has reported it.
 		return nil
 	case e.cred.AnyToken() == "": // The server has never issued a key.
 		return e.store.Delete(ctx, e.cred)

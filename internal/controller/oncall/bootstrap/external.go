@@ -18,7 +18,8 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// external reconciles one Bootstrap once.
+// external reconciles one Bootstrap once. Its methods only return their errors:
+// report.ErrorsAsConditions shows them in the status.
 type external struct {
 	*connector
 
@@ -44,17 +45,17 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 	case setup.OnlyObserves(mg):
 		return e.observeOnly(ctx, mg)
 	case c.Stored() && c.Endpoint != e.server.Endpoint():
-		return e.Problem(mg, report.Stopped(v1alpha1.ReasonConflict, "the service account is on %q: the endpoint cannot be changed", c.Endpoint))
+		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonConflict, "the service account is on %q: the endpoint cannot be changed", c.Endpoint)
 	case c.Complete(): // It has the API key of the account.
 		return e.observeKey(ctx, mg)
 	}
 	if err := e.checkStateLost(ctx, mg); err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
 	if _, err := e.server.Healthy(ctx); err != nil {
-		return e.Stop(mg, v1alpha1.ReasonServerNotReady, err.Error()), nil
+		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonServerNotReady, "%s", err)
 	}
-	e.Creating(mg)
+	e.MarkCreating(mg)
 	return report.Absent, nil
 }
 
@@ -65,13 +66,10 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	keys, err := e.server.WithToken(c.Token).ServiceAccountKeys(ctx, c.ServiceAccountID)
 	if isKeyRefused(err) {
 		e.keyRefused = true
-		if err := e.checkStateLost(ctx, mg); err != nil {
-			return e.Problem(mg, err)
-		}
-		return report.Outdated, nil
+		return report.Outdated, e.checkStateLost(ctx, mg)
 	}
 	if err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
 	if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(c.ServiceAccountID, 10)); err != nil {
 		return managed.ExternalObservation{}, err
@@ -93,7 +91,7 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 	if description, err := e.server.WithToken(e.cred.Token).Describe(ctx, e.cred.ServiceAccountID); err == nil {
 		message = description
 	}
-	e.Available(mg, v1alpha1.ReasonBootstrapped, message)
+	e.MarkAvailable(mg, v1alpha1.ReasonBootstrapped, message)
 }
 
 // isKeyRefused reports whether the server does not know a key or its account.
@@ -126,7 +124,7 @@ func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) e
 	return errStateLost
 }
 
-var errStateLost = report.Stopped(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
+var errStateLost = report.Blocked(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
 	"set spec.forProvider.adminKeySecretRef to a Secret of this namespace with an administrator's API key")
 
 // noAdminKey is the key version if there is no administrator's key. Versions are only compared.
@@ -153,35 +151,32 @@ func (e *external) adminKey(ctx context.Context, mg *v1alpha1.Bootstrap) (key te
 func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	key, _, err := e.adminKey(ctx, mg)
 	if err == nil && key == "" {
-		err = report.Stopped(v1alpha1.ReasonConfigNotReady, "set spec.forProvider.adminKeySecretRef: an administrator's key is needed to observe an account")
+		err = report.Blocked(v1alpha1.ReasonConfigNotReady, "set spec.forProvider.adminKeySecretRef: an administrator's key is needed to observe an account")
 	}
 	if err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
 	a, err := e.server.WithToken(key).FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
-	if err != nil {
-		return e.Problem(mg, err)
-	}
-	if a == nil {
-		return managed.ExternalObservation{}, nil
+	if err != nil || a == nil {
+		return managed.ExternalObservation{}, err
 	}
 	mg.Status.AtProvider.ServiceAccountID = a.ID
-	e.Available(mg, v1alpha1.ReasonBootstrapped, "")
+	e.MarkAvailable(mg, v1alpha1.ReasonBootstrapped, "")
 	return report.UpToDate, nil
 }
 
 // Create creates the account, or continues an interrupted create.
-func (e *external) Create(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalCreation, error) {
+func (e *external) Create(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	if err := e.acquireKey(ctx, mg); err != nil {
-		return managed.ExternalCreation{}, e.Fail(mg, err)
+		return err
 	}
 	meta.SetExternalName(mg, strconv.FormatInt(e.cred.ServiceAccountID, 10))
-	return managed.ExternalCreation{}, nil
+	return nil
 }
 
 // Update replaces the key if the server refuses it or the spec requests a rotation, and revokes the
 // previous one.
-func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalUpdate, error) {
+func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	var err error
 	if e.keyRefused {
 		err = e.acquireKey(ctx, mg)
@@ -189,15 +184,12 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.
 		err = e.rotate(ctx, mg, e.keys)
 	}
 	if err != nil {
-		return managed.ExternalUpdate{}, e.Fail(mg, err)
+		return err
 	}
 	e.setStatus(mg)
 	e.reportReady(ctx, mg)
-	return managed.ExternalUpdate{}, nil
+	return nil
 }
-
-// Disconnect does nothing, because clients are shared.
-func (e *external) Disconnect(context.Context) error { return nil }
 
 // setStatus writes the credential to the status. The provider never reads it from there.
 func (e *external) setStatus(mg *v1alpha1.Bootstrap) {

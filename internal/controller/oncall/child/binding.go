@@ -54,7 +54,7 @@ func bindingOf(o client.Object) *binding {
 // created reports whether an object may have an item on the server.
 func created(o client.Object) bool { return bindingOf(o) != nil || meta.GetExternalName(o) != "" }
 
-// referenceOf returns the stored reference to the item of an object. It returns a StopError if the
+// referenceOf returns the stored reference to the item of an object. It returns a BlockedError if the
 // external name is not an id.
 func referenceOf(o client.Object, t *Team) (identity.Reference, error) {
 	id, err := identity.ExternalID(o)

@@ -7,7 +7,6 @@ package child
 
 import (
 	"context"
-	"errors"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
@@ -40,11 +39,11 @@ type Item = identity.Item
 type Items interface {
 	// List returns all items of the team.
 	List(ctx context.Context) ([]Item, error)
-	// Want returns the item that the spec describes. It returns a report.StopError if a user must
+	// Want returns the item that the spec describes. It returns a report.BlockedError if a user must
 	// fix the spec first.
 	Want(ctx context.Context) (Item, error)
 	// Check reports whether the resource's own item must be replaced. The item is nil if there is
-	// none yet. Check returns a report.StopError if nothing can be written. It sends no requests.
+	// none yet. Check returns a report.BlockedError if nothing can be written. It sends no requests.
 	Check(own *Item) (replace bool, err error)
 	// Prepare does what is needed before an item is created or replaced.
 	Prepare(ctx context.Context) error
@@ -108,14 +107,8 @@ func (k Kind[T]) Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[T] {
 
 // Connect implements managed.TypedExternalConnector.
 func (c *Connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternalClient[T], error) {
-	t, err := c.teamOf(ctx, mg)
-	if w, ok := errors.AsType[*waitError](err); ok {
-		return &external[T]{Connector: c, waitErr: w}, nil
-	}
-	if err != nil {
-		return nil, c.Fail(mg, err)
-	}
-	return &external[T]{Connector: c, team: t, items: c.kind.Items(c, t, mg)}, nil
+	team, err := c.teamOf(ctx, mg)
+	return report.ErrorsAsConditions(c.Reporter, &external[T]{Connector: c, team: team, teamErr: err}), nil
 }
 
 // watches reconciles an object when its Team or the API key of that Team changes, or when another

@@ -71,7 +71,7 @@ func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
 	return f, err
 }
 
-// decide returns the plan for an object, or a StopError if a user must act first.
+// decide returns the plan for an object, or a BlockedError if a user must act first.
 func (e *external[T]) decide(mg T, f facts) (plan, error) {
 	own, err := e.findOwn(mg, f)
 	// An error must not block a deletion or a move to another Team. own is then nil: nothing is deleted.
@@ -81,11 +81,11 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 	case e.team.leaving: // The spec refers to another Team now.
 		return plan{own: own, unbind: true}, nil
 	case f.teamGone:
-		return plan{}, report.Stopped(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
+		return plan{}, report.Blocked(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
 	}
 	for _, s := range f.siblings {
 		if e.kind.Single && s.older {
-			return plan{}, report.Stopped(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, s.name, e.kind.Noun)
+			return plan{}, report.Blocked(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, s.name, e.kind.Noun)
 		}
 	}
 	if err != nil {
@@ -108,11 +108,11 @@ func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
 	}
 	own, err := ref.Find(f.items, f.ownedBySibling)
 	if err != nil {
-		return nil, report.Stopped(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, err)
+		return nil, report.Blocked(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, err)
 	}
 	for _, s := range f.siblings {
 		if own != nil && s.id == own.ID && s.older { // A user has copied the sibling's annotations.
-			return nil, report.Stopped(v1alpha1.ReasonConflict,
+			return nil, report.Blocked(v1alpha1.ReasonConflict,
 				"%s %d belongs to %q, which is older and has the same annotation %s: remove it here", e.kind.Noun, own.ID, s.name, meta.AnnotationKeyExternalName)
 		}
 	}
@@ -144,16 +144,16 @@ func (e *external[T]) planChanges(mg T, f facts, own *Item) (plan, error) {
 	return plan{}, conflict
 }
 
-// conflict returns a StopError if the wanted item cannot be created because of another one.
+// conflict returns a BlockedError if the wanted item cannot be created because of another one.
 func (e *external[T]) conflict(f facts) error {
 	for _, i := range f.items {
 		switch {
 		case e.kind.Single && !f.ownedBySibling(i):
-			return report.Stopped(v1alpha1.ReasonConflict,
+			return report.Blocked(v1alpha1.ReasonConflict,
 				"team %d has a %s that this object did not create; to replace it, set the annotation %s to that id, or empty the %s",
 				i.ID, e.kind.Noun, meta.AnnotationKeyExternalName, e.kind.Noun)
 		case !e.kind.Single && identity.SameName(f.want.Name, i.Name):
-			return report.Stopped(v1alpha1.ReasonConflict,
+			return report.Blocked(v1alpha1.ReasonConflict,
 				"%s %d already has the name %q; to take it over, set the annotation %s to its id", e.kind.Noun, i.ID, i.Name, meta.AnnotationKeyExternalName)
 		}
 	}

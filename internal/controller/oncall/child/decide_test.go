@@ -48,7 +48,7 @@ func TestDecide(t *testing.T) {
 	own := &binding{Child: "uid", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
 	earlier := &binding{Child: "uid", Team: "team", Incarnation: "earlier", Name: "watchdog", Detail: "critical"}
 	copied := &binding{Child: "other", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
-	stop := report.Stopped(v1alpha1.ReasonWebhookSecretLost, "lost")
+	blocked := report.Blocked(v1alpha1.ReasonWebhookSecretLost, "lost")
 	cases := map[string]struct {
 		id      string
 		binding *binding
@@ -70,7 +70,7 @@ func TestDecide(t *testing.T) {
 		"DeletedByHand":   {id: "7", binding: own, want: "create"},
 		"HandedOver":      {id: "7", items: []Item{item(7, "watchdog")}, want: "watchdog save"},
 		"Replaced":        {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{replace: true}, want: "watchdog create"},
-		"CheckFails":      {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: stop}, reason: v1alpha1.ReasonWebhookSecretLost},
+		"CheckFails":      {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: blocked}, reason: v1alpha1.ReasonWebhookSecretLost},
 		"NameTaken":       {items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
 		"NotAnID":         {id: "x", reason: v1alpha1.ReasonExternalNameInvalid},
 		"Ambiguous":       {binding: own, items: []Item{item(7, "watchdog"), item(8, "watchdog")}, reason: v1alpha1.ReasonConflict},
@@ -117,7 +117,7 @@ func TestDecide(t *testing.T) {
 			}
 			p, err := e.decide(mg, f)
 			reason := xpv2.ConditionReason("")
-			if s := (*report.StopError)(nil); errors.As(err, &s) {
+			if s := (*report.BlockedError)(nil); errors.As(err, &s) {
 				reason = s.Reason
 			}
 			if diff := cmp.Diff(words(tc.want), words(p.String())) + cmp.Diff(tc.reason, reason); diff != "" {

@@ -2,6 +2,7 @@ package child
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -22,33 +23,38 @@ import (
 type external[T setup.Object] struct {
 	*Connector[T]
 
-	// waitErr is set if the team is not available. Then the other fields are not set.
-	waitErr *waitError
+	// teamErr is set if the team is not available. Observe reports it.
+	teamErr error
 	team    *Team
 	items   Items
 	plan    plan
 }
 
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
-	if w := e.waitErr; w != nil {
-		if meta.WasDeleted(mg) && !created(mg) {
-			return report.Absent, nil // It has no item to delete.
-		}
+	if meta.WasDeleted(mg) && !created(mg) {
+		return report.Absent, nil // It has no item to delete.
+	}
+	if w, ok := errors.AsType[*waitError](e.teamErr); ok {
 		if meta.WasDeleted(mg) && w.teamMissing {
 			e.Orphaned(mg, w) // The team was deleted with everything in it, or orphaned.
 			return report.Absent, nil
 		}
-		return e.Wait(mg, v1alpha1.ReasonWaitingForTeam, w.message), nil
+		e.MarkWaiting(mg, v1alpha1.ReasonWaitingForTeam, w.message)
+		return report.UpToDate, nil
 	}
+	if e.teamErr != nil {
+		return managed.ExternalObservation{}, e.teamErr
+	}
+	e.items = e.kind.Items(e.Connector, e.team, mg)
 	f, err := e.gather(ctx, mg)
 	if err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
 	if setup.OnlyObserves(mg) && !meta.WasDeleted(mg) {
 		return e.observeOnly(mg, f.items), nil
 	}
 	if e.plan, err = e.decide(mg, f); err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
 	p := e.plan
 	switch {
@@ -57,14 +63,14 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	case p.unbind: // Update removes a binding to a previous team.
 		return report.Outdated, nil
 	case p.create:
-		e.Creating(mg)
+		e.MarkCreating(mg)
 		return report.Absent, nil
 	}
 	e.items.Observed(*p.own)
 	if p.update {
 		return report.Outdated, nil
 	}
-	e.Available(mg, v1alpha1.ReasonInSync, "")
+	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !p.saveBinding}, nil
 }
 
@@ -73,23 +79,19 @@ func (e *external[T]) observeOnly(mg T, items []Item) managed.ExternalObservatio
 	for _, i := range items {
 		if e.kind.Single || meta.GetExternalName(mg) == fmt.Sprint(i.ID) {
 			e.items.Observed(i)
-			e.Available(mg, v1alpha1.ReasonInSync, "")
+			e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 			return report.UpToDate
 		}
 	}
 	return managed.ExternalObservation{}
 }
 
-func (e *external[T]) Create(ctx context.Context, mg T) (managed.ExternalCreation, error) {
-	return managed.ExternalCreation{}, e.Fail(mg, e.create(ctx, mg))
-}
-
-// create stores a binding of the wanted item and then creates it. After an interruption, the next
+// Create stores a binding of the wanted item and then creates it. After an interruption, the next
 // reconcile finds the item with this binding.
-func (e *external[T]) create(ctx context.Context, mg T) error {
+func (e *external[T]) Create(ctx context.Context, mg T) error {
 	unlock, ok := e.locks.TryLock(fmt.Sprintf("%s/%s", e.team.Object.GetUID(), identity.Folded(e.plan.want.Name)))
 	if !ok {
-		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a %s with this name", e.kind.Noun)
+		return report.Blocked(v1alpha1.ReasonConflict, "another object creates a %s with this name", e.kind.Noun)
 	}
 	defer unlock()
 	// Another object may have created an item since Observe.
@@ -102,7 +104,7 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 		return err
 	}
 	if !p.create {
-		return report.Stopped(v1alpha1.ReasonConflict, "the %s has appeared on the server", e.kind.Noun)
+		return report.Blocked(v1alpha1.ReasonConflict, "the %s has appeared on the server", e.kind.Noun)
 	}
 	if err := e.items.Prepare(ctx); err != nil {
 		return err
@@ -135,11 +137,7 @@ func (e *external[T]) create(ctx context.Context, mg T) error {
 	return nil
 }
 
-func (e *external[T]) Update(ctx context.Context, mg T) (managed.ExternalUpdate, error) {
-	return managed.ExternalUpdate{}, e.Fail(mg, e.update(ctx, mg))
-}
-
-func (e *external[T]) update(ctx context.Context, mg T) error {
+func (e *external[T]) Update(ctx context.Context, mg T) error {
 	p := e.plan
 	if p.unbind {
 		// The object has moved to another Team, or its team was recreated. Delete its item in the
@@ -165,7 +163,7 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 		p.own = &items[i]
 		e.items.Observed(*p.own)
 	}
-	e.Available(mg, v1alpha1.ReasonInSync, "")
+	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 	b := bindingOf(mg)
 	if updated := b.updated(mg, e.team, p.want, *p.own); p.saveBinding || !reflect.DeepEqual(b, updated) {
 		return saveBinding(ctx, e.Kube, mg, updated, fmt.Sprint(p.own.ID))
@@ -173,8 +171,8 @@ func (e *external[T]) update(ctx context.Context, mg T) error {
 	return nil
 }
 
-func (e *external[T]) Delete(ctx context.Context, mg T) (managed.ExternalDelete, error) {
-	return managed.ExternalDelete{}, e.Fail(mg, e.delete(ctx, e.plan.own))
+func (e *external[T]) Delete(ctx context.Context, _ T) error {
+	return e.delete(ctx, e.plan.own)
 }
 
 // delete deletes an item. It does nothing if the item is nil or no longer exists.
@@ -184,6 +182,3 @@ func (e *external[T]) delete(ctx context.Context, i *Item) error {
 	}
 	return terdut.IgnoreNotFound(e.items.Delete(ctx, i.ID))
 }
-
-// Disconnect does nothing, because clients are shared.
-func (e *external[T]) Disconnect(context.Context) error { return nil }

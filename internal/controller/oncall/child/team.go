@@ -63,9 +63,6 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 		return nil, err
 	}
 	deleted := meta.WasDeleted(mg)
-	if deleted && !created(mg) {
-		return nil, waitErrorf("nothing was created")
-	}
 	if deleted && boundTeam != nil {
 		return c.connectTeam(ctx, boundTeam)
 	}

@@ -106,7 +106,7 @@ func hasUsers(p v1alpha1.EscalationPolicyParameters) bool {
 	})
 }
 
-// desired returns the policy for the server, with ids in place of usernames. It returns a StopError
+// desired returns the policy for the server, with ids in place of usernames. It returns a BlockedError
 // if a username does not identify exactly one user.
 func desired(p v1alpha1.EscalationPolicyParameters, users []terdut.User) (terdut.EscalationPolicy, error) {
 	ids := map[string][]int64{}
@@ -134,7 +134,7 @@ func desired(p v1alpha1.EscalationPolicyParameters, users []terdut.User) (terdut
 				default:
 					slices.Sort(found)
 					return terdut.EscalationPolicy{},
-						report.Stopped(v1alpha1.ReasonConflict, "the server has several users %q, with the ids %v: rename all but one", *t.Username, found)
+						report.Blocked(v1alpha1.ReasonConflict, "the server has several users %q, with the ids %v: rename all but one", *t.Username, found)
 				}
 			}
 			level.Targets = append(level.Targets, target)
@@ -143,7 +143,7 @@ func desired(p v1alpha1.EscalationPolicyParameters, users []terdut.User) (terdut
 	}
 	if len(unknown) > 0 {
 		slices.Sort(unknown)
-		return terdut.EscalationPolicy{}, report.Stopped(v1alpha1.ReasonUnknownUser, "the server has no user %s", strings.Join(slices.Compact(unknown), ", "))
+		return terdut.EscalationPolicy{}, report.Blocked(v1alpha1.ReasonUnknownUser, "the server has no user %s", strings.Join(slices.Compact(unknown), ", "))
 	}
 	return want, nil
 }

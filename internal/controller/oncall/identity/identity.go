@@ -82,12 +82,12 @@ func (r Reference) matchesID(i Item, ownedByOther func(Item) bool) bool {
 }
 
 // ExternalID returns the id in the external name of an object, or 0 if there is none. It returns a
-// report.StopError if the external name is not an id.
+// report.BlockedError if the external name is not an id.
 func ExternalID(o client.Object) (int64, error) {
 	name := meta.GetExternalName(o)
 	id, err := strconv.ParseInt(name, 10, 64)
 	if name != "" && (err != nil || id <= 0) {
-		return 0, report.Stopped(v1alpha1.ReasonExternalNameInvalid, "external name %q is not an id, which is a number", name)
+		return 0, report.Blocked(v1alpha1.ReasonExternalNameInvalid, "external name %q is not an id, which is a number", name)
 	}
 	return id, nil
 }

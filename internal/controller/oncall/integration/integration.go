@@ -95,7 +95,7 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 		return own != nil && !n.secret.writtenFor(own.ID), nil
 	}
 	if n.secret.lostWebhook(own.ID) {
-		return false, report.Stopped(v1alpha1.ReasonWebhookSecretLost,
+		return false, report.Blocked(v1alpha1.ReasonWebhookSecretLost,
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
 			n.mg.SecretName())
 	}

@@ -91,7 +91,7 @@ func (n *integrations) Prepare(ctx context.Context) error {
 		}
 		return nil
 	case ptr.Deref(s.object.Immutable, false):
-		return report.Stopped(v1alpha1.ReasonConflict, "Secret %q is immutable: delete it", s.object.Name)
+		return report.Blocked(v1alpha1.ReasonConflict, "Secret %q is immutable: delete it", s.object.Name)
 	case s.webhookOf == "":
 		return nil
 	}
@@ -119,6 +119,6 @@ func (n *integrations) patch(ctx context.Context, previous, o *corev1.Secret) er
 }
 
 func (n *integrations) secretConflict() error {
-	return report.Stopped(v1alpha1.ReasonConflict,
+	return report.Blocked(v1alpha1.ReasonConflict,
 		"Secret %q exists and is not managed by this Integration: create a new Integration with another secretName", n.mg.SecretName())
 }

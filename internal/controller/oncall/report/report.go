@@ -1,7 +1,10 @@
 // Package report writes the conditions and events of the managed resources of on-call servers.
+//
+// A controller implements Client and only returns its errors. ErrorsAsConditions reports them.
 package report
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -41,46 +44,37 @@ func New(mgr ctrl.Manager, o setup.Options, gvk schema.GroupVersionKind, c xpv2.
 	return Reporter{Kind: gvk.Kind, Condition: c, Recorder: recorder, Log: o.Logger}
 }
 
-// Available reports that the external resource matches the spec.
-func (r Reporter) Available(mg setup.Object, reason xpv2.ConditionReason, message string) {
+// MarkAvailable sets the conditions for an external resource that matches the spec.
+func (r Reporter) MarkAvailable(mg setup.Object, reason xpv2.ConditionReason, message string) {
 	setup.Mark(mg, setup.Condition(r.Condition, corev1.ConditionTrue, reason, message), xpv2.Available())
 }
 
-// Creating reports that the external resource does not exist yet. The error of the last create
-// remains visible until one is successful.
-func (r Reporter) Creating(mg setup.Object) {
+// MarkCreating sets the conditions for an external resource that does not exist yet. The error of
+// the last create remains visible until one is successful.
+func (r Reporter) MarkCreating(mg setup.Object) {
 	if c := mg.GetCondition(r.Condition); c.Status != corev1.ConditionUnknown || c.Reason == "" {
 		setup.Mark(mg, setup.Condition(r.Condition, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
 	}
 	setup.Mark(mg, xpv2.Creating())
 }
 
-// Stop reports a problem that a user must solve, and sends an event if the problem is new. With the
-// returned observation, the runtime writes nothing and waits for the next poll or watch event.
-func (r Reporter) Stop(mg setup.Object, reason xpv2.ConditionReason, message string) managed.ExternalObservation {
-	setup.Report(mg, r.Recorder, setup.Condition(r.Condition, corev1.ConditionFalse, reason, message))
-	return r.Wait(mg, reason, message)
-}
-
-// Wait is like Stop, but sends no event. It is for steps that a new object normally waits for.
-func (r Reporter) Wait(mg setup.Object, reason xpv2.ConditionReason, message string) managed.ExternalObservation {
+// MarkWaiting sets the conditions for an object that waits for another object or for a user.
+func (r Reporter) MarkWaiting(mg setup.Object, reason xpv2.ConditionReason, message string) {
 	setup.Mark(mg, setup.Condition(r.Condition, corev1.ConditionFalse, reason, message))
 	if !meta.WasDeleted(mg) {
 		setup.Mark(mg, setup.NotReady(reason, message))
 	}
-	return UpToDate
 }
 
-// Problem reports an error of Observe: a StopError with Stop, and any other error with Fail.
-func (r Reporter) Problem(mg setup.Object, err error) (managed.ExternalObservation, error) {
-	if s, ok := errors.AsType[*StopError](err); ok {
-		return r.Stop(mg, s.Reason, s.Message), nil
-	}
-	return managed.ExternalObservation{}, r.Fail(mg, err)
+// markBlocked is like MarkWaiting, but also sends a warning event if the reason is new.
+func (r Reporter) markBlocked(mg setup.Object, b *BlockedError) {
+	setup.Report(mg, r.Recorder, setup.Condition(r.Condition, corev1.ConditionFalse, b.Reason, b.Message))
+	r.MarkWaiting(mg, b.Reason, b.Message)
 }
 
-// Fail reports an error and returns it with its reason. It returns nil for nil.
-func (r Reporter) Fail(mg setup.Object, err error) error {
+// markFailed sets the condition for an error, and returns the error with its reason. It returns nil
+// for nil.
+func (r Reporter) markFailed(mg setup.Object, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -107,16 +101,55 @@ func (r Reporter) Orphaned(mg setup.Object, cause error) {
 	setup.ReportOrphaned(mg, r.Kind, r.Recorder, r.Log, cause)
 }
 
-// A StopError is a problem that a user must solve, or a step that the object waits for.
-type StopError struct {
+// A BlockedError means that a reconcile cannot continue until a user or another object acts.
+type BlockedError struct {
 	Reason  xpv2.ConditionReason
 	Message string
 }
 
 // Error implements error.
-func (e *StopError) Error() string { return e.Message }
+func (e *BlockedError) Error() string { return e.Message }
 
-// Stopped returns a StopError whose reason connect.ReasonOf finds.
-func Stopped(reason xpv2.ConditionReason, format string, args ...any) error {
-	return connect.WithReason(&StopError{Reason: reason, Message: fmt.Sprintf(format, args...)}, reason)
+// Blocked returns a BlockedError whose reason connect.ReasonOf finds.
+func Blocked(reason xpv2.ConditionReason, format string, args ...any) error {
+	return connect.WithReason(&BlockedError{Reason: reason, Message: fmt.Sprintf(format, args...)}, reason)
+}
+
+// A Client is a managed.TypedExternalClient without the results that no on-call kind has.
+type Client[T setup.Object] interface {
+	Observe(ctx context.Context, mg T) (managed.ExternalObservation, error)
+	Create(ctx context.Context, mg T) error
+	Update(ctx context.Context, mg T) error
+	Delete(ctx context.Context, mg T) error
+}
+
+// ErrorsAsConditions returns an external client that calls c and shows its errors in conditions.
+// A BlockedError of Observe or Delete is not passed on, so it causes no warning of the runtime and
+// leaves Synced True.
+func ErrorsAsConditions[T setup.Object](r Reporter, c Client[T]) managed.TypedExternalClient[T] {
+	return &managed.TypedExternalClientFns[T]{
+		ObserveFn: func(ctx context.Context, mg T) (managed.ExternalObservation, error) {
+			o, err := c.Observe(ctx, mg)
+			if b, ok := errors.AsType[*BlockedError](err); ok {
+				r.markBlocked(mg, b)
+				return UpToDate, nil // The runtime calls neither Create nor Update.
+			}
+			return o, r.markFailed(mg, err)
+		},
+		CreateFn: func(ctx context.Context, mg T) (managed.ExternalCreation, error) {
+			return managed.ExternalCreation{}, r.markFailed(mg, c.Create(ctx, mg))
+		},
+		UpdateFn: func(ctx context.Context, mg T) (managed.ExternalUpdate, error) {
+			return managed.ExternalUpdate{}, r.markFailed(mg, c.Update(ctx, mg))
+		},
+		DeleteFn: func(ctx context.Context, mg T) (managed.ExternalDelete, error) {
+			err := c.Delete(ctx, mg)
+			if b, ok := errors.AsType[*BlockedError](err); ok {
+				r.markBlocked(mg, b)
+				return managed.ExternalDelete{}, nil
+			}
+			return managed.ExternalDelete{}, r.markFailed(mg, err)
+		},
+		DisconnectFn: func(context.Context) error { return nil }, // Connections are shared.
+	}
 }

@@ -54,7 +54,7 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 		if err := cl.RenameTeam(ctx, cred.TeamID, name); err != nil {
 			return err
 		}
-		e.Event(mg, reasonRenamed, "renamed team %d from %q to %q", cred.TeamID, e.plan.team.Name, name)
+		e.Event(mg, reasonRenamed, "renamed team %d from %q to %q", cred.TeamID, e.plan.teamOnServer.Name, name)
 		t, err := cl.Team(ctx, cred.TeamID)
 		if err != nil {
 			return err
@@ -62,7 +62,7 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 		e.setTeam(name, t)
 		return e.store.Save(ctx, cred)
 	case storeTeam:
-		e.setTeam(name, e.plan.team)
+		e.setTeam(name, e.plan.teamOnServer)
 		return e.store.Save(ctx, cred)
 	case deleteAccount:
 		return e.deleteAccount(ctx, mg)
@@ -83,7 +83,7 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 			return err
 		}
 		e.Event(mg, reasonGroups, "set the OIDC groups of team %d", cred.TeamID)
-		if e.plan.team.HidesGroups {
+		if e.plan.teamOnServer.HidesGroups {
 			return e.storeGroups(ctx, mg)
 		}
 	}
@@ -96,7 +96,7 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 	cred, name := e.cred, nameOf(mg)
 	unlock, ok := e.locks.TryLock(e.server.Endpoint + " " + identity.Folded(name))
 	if !ok {
-		return report.Stopped(v1alpha1.ReasonConflict, "another object creates a team with the name %q", name)
+		return report.Blocked(v1alpha1.ReasonConflict, "another object creates a team with the name %q", name)
 	}
 	defer unlock()
 	firstAttempt := cred.PendingTeamName != name
@@ -110,7 +110,7 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 				return err
 			}
 			if t != nil {
-				return report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, t.Name)
+				return report.Blocked(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName", t.ID, t.Name)
 			}
 		}
 		cred.PendingTeamName = name
@@ -133,7 +133,7 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 		}
 		return err
 	}
-	e.plan.team = t // The step setGroups needs it.
+	e.plan.teamOnServer = t // The step setGroups needs it.
 	e.setTeam(name, t)
 	if err := e.store.SaveWithRetry(ctx, cred); err != nil {
 		return err
@@ -145,16 +145,16 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 // takeOver stores that an existing team belongs to the object, unless another object has taken it
 // over since Observe.
 func (e *external) takeOver(ctx context.Context, mg *v1alpha1.Team) error {
-	t := e.plan.team
+	t := e.plan.teamOnServer
 	unlock, ok := e.locks.TryLock(fmt.Sprintf("%s #%d", e.server.Endpoint, t.ID))
 	if !ok {
-		return report.Stopped(v1alpha1.ReasonConflict, "another object takes over team %d", t.ID)
+		return report.Blocked(v1alpha1.ReasonConflict, "another object takes over team %d", t.ID)
 	}
 	defer unlock()
 	if other, err := e.otherOwner(ctx, mg, t.ID); err != nil {
 		return err
 	} else if other != "" {
-		return report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", t.ID, other)
+		return report.Blocked(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", t.ID, other)
 	}
 	e.setTeam(t.Name, t)
 	if err := e.store.SaveWithRetry(ctx, e.cred); err != nil {

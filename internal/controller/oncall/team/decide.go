@@ -33,16 +33,16 @@ const (
 
 // A plan has the changes for a Team.
 type plan struct {
-	// team is the team of the object, nil if it must be created.
-	team  *terdut.Team
 	steps []step
+	// teamOnServer is the object's team as the server has returned it. It is nil until it exists.
+	teamOnServer *terdut.Team
 	// recreateReason is set if the team existed before and must be created again.
 	recreateReason string
 	// memberGroup and ownerGroup are the OIDC groups to set, or nil to keep the current ones.
 	memberGroup, ownerGroup *string
 }
 
-// decide returns the plan for a Team, or a StopError if a user must act first.
+// decide returns the plan for a Team, or a BlockedError if a user must act first.
 func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (plan, error) {
 	team, err := findOwnTeam(mg, cred, s, f)
 	if err != nil {
@@ -56,11 +56,11 @@ func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f
 			if team == nil {
 				hint = fmt.Sprintf(", or set the external name to %d to take the team over", other.ID)
 			}
-			return plan{}, report.Stopped(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName%s", other.ID, name, hint)
+			return plan{}, report.Blocked(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName%s", other.ID, name, hint)
 		}
 	}
 
-	p := plan{team: team}
+	p := plan{teamOnServer: team}
 	addIf := func(needed bool, s step) {
 		if needed {
 			p.steps = append(p.steps, s)
@@ -116,7 +116,7 @@ func serverWasReset(cred *credential.Credential, s *connect.Server) bool {
 	return cred.Endpoint == s.Endpoint && idsKnown && cred.Server != s.ID
 }
 
-// findOwnTeam returns the team of the object, or nil. It returns a StopError if the team with the
+// findOwnTeam returns the team of the object, or nil. It returns a BlockedError if the team with the
 // stored id may have another owner. A team matches in one of three ways:
 //   - by its id alone, if the object's service account is in that team or a user has chosen the id;
 //   - by the stored id and the stored name;
@@ -129,7 +129,7 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 	// still refers to the object's team, even at another endpoint.
 	hasOwnAccount := f.account != nil && f.account.TeamID == cred.TeamID
 	if cred.TeamID != 0 && cred.Endpoint != s.Endpoint && !hasOwnAccount {
-		return nil, report.Stopped(v1alpha1.ReasonServerChanged,
+		return nil, report.Blocked(v1alpha1.ReasonServerChanged,
 			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
 			s.Endpoint, cred.TeamID, cred.Endpoint)
 	}
@@ -147,17 +147,17 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 	managedByOther := func(i identity.Item) bool { return f.managedBy[i.ID] != "" }
 	own, err := ref.Find(items, managedByOther)
 	if err != nil {
-		return nil, report.Stopped(v1alpha1.ReasonConflict, "teams: %s", err)
+		return nil, report.Blocked(v1alpha1.ReasonConflict, "teams: %s", err)
 	}
 	if own == nil && f.team(cred.TeamID) != nil {
-		return nil, report.Stopped(v1alpha1.ReasonConflict,
+		return nil, report.Blocked(v1alpha1.ReasonConflict,
 			"team %d has another name than before and no service account of this object: it may have another owner", cred.TeamID)
 	}
 	if own == nil {
 		return nil, nil
 	}
 	if managedByOther(*own) { // Find skips such teams, except when it matches by id alone.
-		return nil, report.Stopped(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
+		return nil, report.Blocked(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
 	}
 	return f.team(own.ID), nil
 }

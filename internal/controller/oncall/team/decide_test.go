@@ -144,8 +144,8 @@ func TestDecide(t *testing.T) {
 			}
 			p, err := decide(mg, &c, s, f)
 			reason := xpv2.ConditionReason("")
-			if stop := (*report.StopError)(nil); errors.As(err, &stop) {
-				reason = stop.Reason
+			if b := (*report.BlockedError)(nil); errors.As(err, &b) {
+				reason = b.Reason
 			} else if err != nil {
 				t.Fatal(err)
 			}

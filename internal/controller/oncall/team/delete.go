@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,12 +17,11 @@ import (
 
 // Delete deletes the team, its service account and the credential: the Secret that stores the
 // team's id and API key. It finds the team by the credential, not by the spec.
-func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalDelete, error) {
+func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) error {
 	if err := e.deleteOrOrphan(ctx, mg); err != nil {
-		_, err = e.Problem(mg, err) // The credential remains, so the deletion is retried.
-		return managed.ExternalDelete{}, err
+		return err // The credential remains, so the deletion is retried.
 	}
-	return managed.ExternalDelete{}, e.store.Delete(ctx, e.cred)
+	return e.store.Delete(ctx, e.cred)
 }
 
 // deleteOrOrphan deletes the team. If the provider config is deleted too, an unreachable server may
@@ -130,7 +128,7 @@ func (e *external) deleteTeam(ctx context.Context, mg *v1alpha1.Team, t *terdut.
 	}
 	switch {
 	case terdut.IsConflict(err):
-		return report.Stopped(v1alpha1.ReasonInUse, "%s", err)
+		return report.Blocked(v1alpha1.ReasonInUse, "%s", err)
 	case err != nil && !terdut.IsNotFound(err):
 		return err
 	}

@@ -2,6 +2,7 @@ package team
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
@@ -18,7 +19,8 @@ import (
 )
 
 // external reconciles one Team once. Observe reads the facts from the server and decides on a plan.
-// Create and Update both run the steps of that plan.
+// Create and Update both run the steps of that plan. All methods only return their errors:
+// report.ErrorsAsConditions shows them in the status.
 type external struct {
 	*connector
 
@@ -33,25 +35,25 @@ type external struct {
 }
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalObservation, error) {
-	if meta.WasDeleted(mg) {
+	if meta.WasDeleted(mg) { // Delete removes the credential last.
 		return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, nil
 	}
 	e.setStatus(mg)
 	if e.configErr != nil {
-		return e.Stop(mg, connect.ReasonOf(e.configErr, v1alpha1.ReasonConfigNotReady), e.configErr.Error()), nil //nolint:nilerr // The condition reports it.
+		return managed.ExternalObservation{}, report.Blocked(connect.ReasonOf(e.configErr, v1alpha1.ReasonConfigNotReady), "%s", e.configErr)
 	}
 	if setup.OnlyObserves(mg) {
 		return e.observeOnly(ctx, mg)
 	}
 	if err := e.gather(ctx, mg); err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
 	var err error
 	if e.plan, err = decide(mg, e.cred, e.server, e.facts); err != nil {
-		return e.Problem(mg, err)
+		return managed.ExternalObservation{}, err
 	}
-	if e.plan.team == nil {
-		e.Creating(mg)
+	if slices.Contains(e.plan.steps, createTeam) {
+		e.MarkCreating(mg)
 		return report.Absent, nil
 	}
 	if e.cred.TeamID != 0 {
@@ -63,25 +65,23 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 	if len(e.plan.steps) > 0 {
 		return report.Outdated, nil
 	}
-	e.Available(mg, v1alpha1.ReasonInSync, "")
+	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 	return report.UpToDate, nil
 }
 
-// observeOnly reports the team whose id is the external name. Without an external name, it reports
-// the team with the name in the spec.
+// observeOnly is Observe for a Team whose only management policy is Observe.
 func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalObservation, error) {
 	t, err := e.observedTeam(ctx, mg)
-	if err != nil {
-		return e.Problem(mg, err)
-	}
-	if t == nil {
-		return managed.ExternalObservation{}, nil
+	if err != nil || t == nil {
+		return managed.ExternalObservation{}, err
 	}
 	mg.Status.AtProvider.TeamID, mg.Status.AtProvider.ServerEndpoint = t.ID, e.server.Endpoint
-	e.Available(mg, v1alpha1.ReasonInSync, "")
+	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 	return report.UpToDate, nil
 }
 
+// observedTeam returns the team whose id is the external name, or nil. Without an external name, it
+// searches for the name in the spec.
 func (e *external) observedTeam(ctx context.Context, mg *v1alpha1.Team) (*terdut.Team, error) {
 	id, err := identity.ExternalID(mg)
 	if err != nil {
@@ -94,30 +94,27 @@ func (e *external) observedTeam(ctx context.Context, mg *v1alpha1.Team) (*terdut
 	return t, terdut.IgnoreNotFound(err)
 }
 
-func (e *external) Create(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalCreation, error) {
+func (e *external) Create(ctx context.Context, mg *v1alpha1.Team) error {
 	err := e.act(ctx, mg)
-	if e.cred.TeamID != 0 {
+	if e.cred.TeamID != 0 { // The team exists, even if a later step has failed.
 		meta.SetExternalName(mg, strconv.FormatInt(e.cred.TeamID, 10))
 	}
-	return managed.ExternalCreation{}, e.Fail(mg, err)
+	return err
 }
 
-func (e *external) Update(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalUpdate, error) {
+func (e *external) Update(ctx context.Context, mg *v1alpha1.Team) error {
 	if err := e.act(ctx, mg); err != nil {
-		return managed.ExternalUpdate{}, e.Fail(mg, err)
+		return err
 	}
 	if err := setup.SetExternalName(ctx, e.kube, mg, strconv.FormatInt(e.cred.TeamID, 10)); err != nil {
-		return managed.ExternalUpdate{}, err
+		return err
 	}
 	e.setStatus(mg)
-	e.Available(mg, v1alpha1.ReasonInSync, "")
-	return managed.ExternalUpdate{}, nil
+	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
+	return nil
 }
 
-// Disconnect does nothing, because clients are shared.
-func (e *external) Disconnect(context.Context) error { return nil }
-
-// setStatus writes the credential to the status. The provider never reads it from there.
+// setStatus copies the ids in the credential to the status. The provider never reads them from there.
 func (e *external) setStatus(mg *v1alpha1.Team) {
 	c := e.cred
 	mg.Status.AtProvider = v1alpha1.TeamObservation{}
@@ -134,6 +131,7 @@ func nameOf(mg *v1alpha1.Team) string {
 	return ptr.Deref(mg.Spec.ForProvider.DisplayName, mg.GetName())
 }
 
+// trigger returns the value in the spec whose change requests a new API key.
 func trigger(mg *v1alpha1.Team) string {
 	return ptr.Deref(mg.Spec.ForProvider.KeyRotation, v1alpha1.KeyRotation{}).Trigger
 }

@@ -76,13 +76,14 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Team) (managed.Typ
 	if err != nil {
 		return nil, err
 	}
-	server, err := c.oncall.Connect(ctx, mg)
+	e := &external{connector: c, cred: cred}
+	e.server, err = c.oncall.Connect(ctx, mg)
 	switch connect.ReasonOf(err, "") {
 	case v1alpha1.ReasonServerNotFound, v1alpha1.ReasonConfigNotReady, v1alpha1.ReasonRefNotPermitted:
 		// Observe reports that the provider config is not usable. Delete may succeed without it.
-		return &external{connector: c, cred: cred, server: server, configErr: err}, nil
+		e.configErr, err = err, nil
 	}
-	return &external{connector: c, cred: cred, server: server}, err
+	return report.ErrorsAsConditions(c.Reporter, e), err
 }
 
 // watches finds the Teams that depend on a changed object.
