@@ -40,25 +40,12 @@ func NewOncall(kube client.Reader, s *Secrets, c *credential.Store, t *Terdut, t
 
 // A Server is the on-call server of a provider config.
 type Server struct {
-	// Config is the ProviderConfig or ClusterProviderConfig.
-	Config resource.ProviderConfig
-	// Bootstrap of the provider config, or nil.
-	Bootstrap *v1alpha1.Bootstrap
-	// Endpoint in its canonical form, and CABundle in PEM.
-	Endpoint string
-	CABundle string
-	// ID changes when the server is reset and bootstrapped again. It is empty if it is unknown.
-	ID string
-	// InstanceKeyOwner is the Bootstrap that owns the API key. Its Kind is empty if the key is from
-	// a Secret of the provider config.
-	InstanceKeyOwner credential.Owner
+	credential.ServerInfo
+
 	// Client with an instance-wide API key.
 	Client *terdut.Client
-}
-
-// Deleting reports whether the provider config or its Bootstrap is being deleted.
-func (s *Server) Deleting() bool {
-	return meta.WasDeleted(s.Config) || (s.Bootstrap != nil && meta.WasDeleted(s.Bootstrap))
+	// Deleting is true if the provider config or its Bootstrap is being deleted.
+	Deleting bool
 }
 
 // Connect returns the server of a Team's provider config. If the config does not exist,
@@ -84,15 +71,17 @@ func (o *Oncall) Connect(ctx context.Context, t *v1alpha1.Team) (*Server, error)
 // Server returns the server of a provider config. If the server is not available yet, the error has
 // the reason ConfigNotReady, and the Server has the known fields.
 func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Server, error) {
-	s := &Server{Config: pc}
+	s := &Server{Deleting: meta.WasDeleted(pc)}
 	key := apiKeyRef(pc)
 	switch c := pc.(type) {
 	case *v1alpha1.ProviderConfig:
+		s.Config = credential.Owner{Kind: KindProviderConfig, Namespace: c.Namespace, Name: c.Name}
 		if c.Spec.BootstrapRef != nil {
 			return s, o.fromBootstrap(ctx, s, c)
 		}
 		s.Endpoint, s.CABundle = ptr.Deref(c.Spec.Endpoint, ""), ptr.Deref(c.Spec.CABundle, "")
 	case *v1alpha1.ClusterProviderConfig:
+		s.Config = credential.Owner{Kind: KindClusterProviderConfig, Name: c.Name}
 		s.Endpoint, s.CABundle = c.Spec.Endpoint, ptr.Deref(c.Spec.CABundle, "")
 	}
 	if s.Endpoint == "" || key == nil {
@@ -131,8 +120,8 @@ func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.Provi
 		}
 		return fmt.Errorf("cannot get Bootstrap %q: %w", n, err)
 	}
-	s.Bootstrap, s.InstanceKeyOwner = b, credential.OwnerOf(v1alpha1.BootstrapKind, b)
-	s.Endpoint, s.CABundle = b.Spec.ForProvider.Endpoint, ptr.Deref(b.Spec.ForProvider.CABundle, "")
+	s.Deleting = s.Deleting || meta.WasDeleted(b)
+	s.InstanceKeyOwner, s.CABundle = credential.OwnerOf(v1alpha1.BootstrapKind, b), ptr.Deref(b.Spec.ForProvider.CABundle, "")
 	cred, err := o.credentials.Get(ctx, s.InstanceKeyOwner)
 	if err != nil {
 		return err
@@ -141,7 +130,7 @@ func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.Provi
 		return WithReason(fmt.Errorf("waiting for the API key of Bootstrap %q", n), v1alpha1.ReasonConfigNotReady)
 	}
 	// The API key belongs to this endpoint, even if the Bootstrap has another one.
-	s.Endpoint, s.ID = cred.Endpoint, cred.Server
+	s.Endpoint, s.ServerID = cred.Endpoint, cred.ServerID
 	return o.setClient(s, cred.Token)
 }
 
@@ -173,7 +162,7 @@ func (o *Oncall) ServerOf(ctx context.Context, c *credential.Credential) (*Serve
 	if !key.Complete() || key.Endpoint != c.Endpoint {
 		return nil, nil
 	}
-	s := &Server{CABundle: key.CABundle, Endpoint: key.Endpoint, ID: key.Server, InstanceKeyOwner: c.InstanceKeyOwner}
+	s := &Server{ServerInfo: key.ServerInfo}
 	return s, o.setClient(s, key.Token)
 }
 

@@ -55,7 +55,7 @@ func TestServer(t *testing.T) {
 	b.Spec.ForProvider.Endpoint = "http://forged"
 	kept := func(mods ...func(*credential.Credential)) *credential.Credential {
 		c := credential.New(credential.OwnerOf(v1alpha1.BootstrapKind, b))
-		c.Endpoint, c.Server, c.ServiceAccountID, c.KeyID, c.Token = "http://terdut", "first", 1, 2, "token"
+		c.Endpoint, c.ServerID, c.ServiceAccountID, c.KeyID, c.Token = "http://terdut", "first", 1, 2, "token"
 		for _, m := range mods {
 			m(c)
 		}

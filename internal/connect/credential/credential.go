@@ -55,18 +55,31 @@ func OwnerOf(kind string, o client.Object) Owner {
 	return Owner{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName(), UID: o.GetUID()}
 }
 
-// A Credential is an API key for an on-call server, with the state that the provider needs to
-// manage it. The state is stored as JSON, with the names of these fields.
-type Credential struct {
-	Owner Owner
+// A ServerInfo identifies an on-call server, and says how the provider connects to it.
+type ServerInfo struct {
 	// Endpoint of the server, in the format of terdut.Client.Endpoint.
 	Endpoint string
 	// CABundle contains CA certificates in PEM format. Empty: the CA certificates of the system.
 	CABundle string
-	// Server identifies the database of a server. It is a new random value when the provider
+	// ServerID identifies the database of a server. It is a new random value when the provider
 	// creates the first user, so that a recreated server at the same endpoint has another one. It
 	// is empty if the provider has not created the first user.
-	Server string
+	ServerID string
+
+	// Only Teams have the following fields.
+
+	// Config is the provider config, without a UID.
+	Config Owner
+	// InstanceKeyOwner is the Bootstrap whose instance-wide API key manages the Team. Its Kind is
+	// empty if the key is from a Secret of the provider config.
+	InstanceKeyOwner Owner
+}
+
+// A Credential is an API key for an on-call server, with the state that the provider needs to
+// manage it. The state is stored as JSON, with the names of these fields.
+type Credential struct {
+	Owner Owner
+	ServerInfo
 
 	// Token is the current API key, with its ID and that of its account. Empty: there is none yet.
 	Token            terdut.Secret `json:"-"`
@@ -81,11 +94,6 @@ type Credential struct {
 
 	// Only Teams have the following fields.
 
-	// Config is the provider config, without a UID.
-	Config Owner
-	// InstanceKeyOwner is the Bootstrap whose instance-wide API key manages this Team. Its Kind is
-	// empty if the key is from a Secret of the provider config.
-	InstanceKeyOwner Owner
 	// PendingTeamName is set while the team is being created. After an interruption, a new team
 	// with this name belongs to this owner.
 	PendingTeamName string

@@ -136,7 +136,7 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 		return err
 	}
 	// The server is new, so the stored account and its keys belong to a previous server.
-	cred.Server, cred.AdminToken = string(uuid.NewUUID()), key
+	cred.ServerID, cred.AdminToken = string(uuid.NewUUID()), key
 	cred.AccountExisted, cred.CreatingAccount, cred.MayHaveStrayKeys = false, false, false
 	cred.RejectedKeyVersion = ""
 	cred.ClearAccount()

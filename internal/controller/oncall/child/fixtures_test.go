@@ -85,7 +85,7 @@ func (w *world) createServerTeam(o *v1alpha1.Team, serverID string) int64 {
 	if c == nil {
 		c = credential.New(credential.OwnerOf(v1alpha1.TeamKind, o))
 	}
-	c.Endpoint, c.Server, c.TeamID, c.TeamName = w.admin.Endpoint(), serverID, account.TeamID, o.Name
+	c.Endpoint, c.ServerID, c.TeamID, c.TeamName = w.admin.Endpoint(), serverID, account.TeamID, o.Name
 	c.ServiceAccountID, c.KeyID, c.Token = account.ID, account.Key.ID, account.Key.Key
 	w.incarnations++
 	c.Incarnation = fmt.Sprintf("incarnation %d", w.incarnations)

@@ -146,7 +146,7 @@ func TestTeamObjectRecreated(t *testing.T) {
 			}
 			n := credential.New(credential.OwnerOf(v1alpha1.TeamKind, is))
 			n.Incarnation = c.Incarnation // The team is the same.
-			n.Endpoint, n.Server, n.TeamID, n.ServiceAccountID, n.KeyID, n.Token = c.Endpoint, c.Server, c.TeamID, c.ServiceAccountID, c.KeyID, c.Token
+			n.Endpoint, n.ServerID, n.TeamID, n.ServiceAccountID, n.KeyID, n.Token = c.Endpoint, c.ServerID, c.TeamID, c.ServiceAccountID, c.KeyID, c.Token
 			if err := w.Options.Credentials.Save(t.Context(), n); err != nil {
 				t.Fatal(err)
 			}

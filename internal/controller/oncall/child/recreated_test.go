@@ -52,7 +52,7 @@ func TestDeletionWaitsForRecreatedTeam(t *testing.T) {
 				w.reconcileAll(o)
 				w.expectCondition(load(w, o), v1alpha1.ReasonWaitingForTeam)
 				n := credential.New(credential.OwnerOf(v1alpha1.TeamKind, is))
-				n.Endpoint, n.Server, n.PendingTeamName = c.Endpoint, c.Server, "ops"
+				n.Endpoint, n.ServerID, n.PendingTeamName = c.Endpoint, c.ServerID, "ops"
 				if err := w.Options.Credentials.Save(t.Context(), n); err != nil {
 					t.Fatal(err)
 				}

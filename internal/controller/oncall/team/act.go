@@ -194,8 +194,7 @@ func (e *external) setServer() {
 	if cred.Endpoint != s.Endpoint {
 		cred.Token, cred.RetiredToken = "", ""
 	}
-	cred.Endpoint, cred.CABundle, cred.Server = s.Endpoint, s.CABundle, s.ID
-	cred.InstanceKeyOwner, cred.Config = s.InstanceKeyOwner, configOf(s)
+	cred.ServerInfo = s.ServerInfo
 }
 
 // createKey creates and stores a key of the account. The previous key is then "retired": it

@@ -78,7 +78,8 @@ func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f
 		addIf(cred.TeamID == 0, takeOverTeam)
 		addIf(needsName, renameTeam)
 		storedByOtherStep := cred.TeamID == 0 || needsName
-		addIf(!storedByOtherStep && !credentialUpToDate(cred, s, name, team), storeTeam)
+		credentialUpToDate := cred.TeamName == name && cred.TeamNameOnServer == team.Name && cred.ServerInfo == s.ServerInfo
+		addIf(!storedByOtherStep && !credentialUpToDate, storeTeam)
 	}
 
 	addIf(!hasAccount, createAccount)
@@ -112,8 +113,8 @@ func hasName(cred *credential.Credential, t *terdut.Team, name string) bool {
 // serverWasReset reports whether the server has lost all teams, because the provider has
 // bootstrapped it again since the team was created.
 func serverWasReset(cred *credential.Credential, s *connect.Server) bool {
-	idsKnown := cred.Server != "" && s.ID != ""
-	return cred.Endpoint == s.Endpoint && idsKnown && cred.Server != s.ID
+	idsKnown := cred.ServerID != "" && s.ServerID != ""
+	return cred.Endpoint == s.Endpoint && idsKnown && cred.ServerID != s.ServerID
 }
 
 // findOwnTeam returns the team of the object, or nil. It returns a BlockedError if the team with the
@@ -160,23 +161,6 @@ func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Serv
 		return nil, report.Blocked(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
 	}
 	return f.team(own.ID), nil
-}
-
-// credentialUpToDate reports whether the credential has the current team and config.
-func credentialUpToDate(cred *credential.Credential, s *connect.Server, name string, t *terdut.Team) bool {
-	sameName := cred.TeamName == name && cred.TeamNameOnServer == t.Name
-	sameServer := cred.Endpoint == s.Endpoint && cred.CABundle == s.CABundle && cred.Server == s.ID
-	sameConfig := cred.InstanceKeyOwner == s.InstanceKeyOwner && cred.Config == configOf(s)
-	return sameName && sameServer && sameConfig
-}
-
-// configOf returns the provider config of a server, without its uid.
-func configOf(s *connect.Server) credential.Owner {
-	kind := connect.KindProviderConfig
-	if _, ok := s.Config.(*v1alpha1.ClusterProviderConfig); ok {
-		kind = connect.KindClusterProviderConfig
-	}
-	return credential.Owner{Kind: kind, Namespace: s.Config.GetNamespace(), Name: s.Config.GetName()}
 }
 
 // annotationGroups is the annotation with the OIDC groups that were set last. It is only used if

@@ -20,10 +20,10 @@ import (
 // TestDecide verifies the steps, or the reason for none, for each state of a team and its account.
 func TestDecide(t *testing.T) {
 	const endpoint = "https://terdut.example"
-	config := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "terdut"}}
+	server := credential.ServerInfo{Endpoint: endpoint, ServerID: "first", Config: credential.Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"}}
 	stored := credential.Credential{
-		Endpoint: endpoint, Server: "first", TeamID: 7, TeamName: "platform", TeamNameOnServer: "platform", Incarnation: "made",
-		Config: credential.Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"}, ServiceAccountID: 3, KeyID: 5, Token: "key",
+		ServerInfo: server, TeamID: 7, TeamName: "platform", TeamNameOnServer: "platform", Incarnation: "made",
+		ServiceAccountID: 3, KeyID: 5, Token: "key",
 	}
 	team := terdut.Team{ID: 7, Name: "platform"}
 	ready := facts{
@@ -32,7 +32,7 @@ func TestDecide(t *testing.T) {
 	// hidden returns a spec with groups that were set for a team.
 	hidden := func(made string) func(*v1alpha1.Team) {
 		return func(mg *v1alpha1.Team) {
-			o := &v1alpha1.OIDCGroups{OwnerGroup: &config.Name}
+			o := &v1alpha1.OIDCGroups{OwnerGroup: new("owners")}
 			mg.Spec.ForProvider.OIDC = o
 			meta.AddAnnotations(mg, map[string]string{annotationGroups: encodeGroups(&credential.Credential{Incarnation: made}, o)})
 		}
@@ -56,7 +56,7 @@ func TestDecide(t *testing.T) {
 		},
 		"CreateInterrupted": {
 			cred: func(c *credential.Credential) {
-				*c = credential.Credential{Endpoint: endpoint, PendingTeamName: "platform"}
+				*c = credential.Credential{ServerInfo: server, PendingTeamName: "platform"}
 			},
 			facts: func(f *facts) { *f = facts{teams: f.teams} }, want: []step{takeOverTeam, createAccount},
 		},
@@ -75,7 +75,7 @@ func TestDecide(t *testing.T) {
 		},
 		"Deleted": {facts: func(f *facts) { *f = facts{} }, want: []step{createTeam, createAccount}},
 		"Reset": {
-			server: func(s *connect.Server) { s.ID = "second" }, facts: func(f *facts) { *f = facts{teams: []terdut.Team{{ID: 7, Name: "theirs"}}} },
+			server: func(s *connect.Server) { s.ServerID = "second" }, facts: func(f *facts) { *f = facts{teams: []terdut.Team{{ID: 7, Name: "theirs"}}} },
 			want: []step{createTeam, createAccount},
 		},
 		"Restored": {
@@ -117,7 +117,7 @@ func TestDecide(t *testing.T) {
 			spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.KeyRotation = &v1alpha1.KeyRotation{Trigger: "2"} }, want: []step{createKey, revokeKeys},
 		},
 		"SecondKey":    {facts: func(f *facts) { f.keys = append(f.keys, 6) }, want: []step{revokeKeys}},
-		"GroupsInSpec": {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: &config.Name} }, want: []step{setGroups}},
+		"GroupsInSpec": {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: new("owners")} }, want: []step{setGroups}},
 		"GroupsHidden": {
 			spec: hidden("made"), facts: func(f *facts) { f.teams = []terdut.Team{{ID: 7, Name: "platform", HidesGroups: true}} },
 		},
@@ -129,7 +129,7 @@ func TestDecide(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			mg, c, f := &v1alpha1.Team{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "platform"}}, stored, ready
-			s := &connect.Server{Config: config, Endpoint: endpoint, ID: "first"}
+			s := &connect.Server{ServerInfo: server}
 			if tc.spec != nil {
 				tc.spec(mg)
 			}

@@ -27,7 +27,7 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) error {
 // deleteOrOrphan deletes the team. If the provider config is deleted too, an unreachable server may
 // never come back. So it orphans the team after the grace period, or at once if it has no key.
 func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error {
-	configDeleted := connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting())
+	configDeleted := connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting)
 	if e.configErr != nil {
 		// Fall back to the key of the Bootstrap, the resource that manages the provider's own account.
 		fallback, err := e.oncall.ServerOf(ctx, e.cred)
