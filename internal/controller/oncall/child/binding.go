@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/ryuvia/provider-terdut/internal/controller/oncall/identity"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
@@ -33,7 +32,7 @@ type binding struct {
 	// Incarnation is a random id of the team. It changes if the team is created again, for example
 	// on a server that was reset. Then the external name can be the id of another item.
 	Incarnation string `json:"incarnation"`
-	// Name and Detail of the item, as in identity.Item.
+	// Name and Detail of the item, as in Item.
 	Name   string `json:"name,omitempty"`
 	Detail string `json:"detail,omitempty"`
 	// Sent are the Values that the provider sent last, and Stored those that the server returned.
@@ -54,20 +53,9 @@ func bindingOf(o client.Object) *binding {
 // created reports whether an object may have an item on the server.
 func created(o client.Object) bool { return bindingOf(o) != nil || meta.GetExternalName(o) != "" }
 
-// referenceOf returns the stored reference to the item of an object. It returns a BlockedError if the
-// external name is not an id.
-func referenceOf(o client.Object, t *Team) (identity.Reference, error) {
-	id, err := identity.ExternalID(o)
-	b := bindingOf(o)
-	if b == nil || err != nil {
-		return identity.Reference{ID: id, TrustID: true}, err
-	}
-	ref := identity.Reference{ID: id, Name: b.Name, TrustID: b.Incarnation == t.incarnation}
-	if id == 0 && ref.TrustID {
-		ref.Unfinished = &identity.Item{Name: b.Name, Detail: b.Detail}
-	}
-	return ref, nil
-}
+// teamRecreated reports whether the binding is from an earlier incarnation of the team. Then the
+// external name can be the id of another item.
+func (b *binding) teamRecreated(t *Team) bool { return b != nil && b.Incarnation != t.incarnation }
 
 // upToDate reports whether the server has the wanted values, or has stored them in another form.
 func (b *binding) upToDate(want, stored Item) bool {

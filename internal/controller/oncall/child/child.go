@@ -31,8 +31,17 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// An Item of a team on the server.
-type Item = identity.Item
+// An Item is an escalation policy, switch or integration on the server, or one to create.
+type Item struct {
+	// ID is 0 for an item to create.
+	ID   int64
+	Name string
+	// Detail has the other properties that a create sets, in a canonical form.
+	Detail string
+	// Values are all properties in the form that the provider sends. Some servers store another
+	// form, such as a name in lower case.
+	Values []string
+}
 
 // Items are the items of one kind in a team. An Items is created for each reconcile, which calls
 // List, Want and Check first, and then the methods that write.

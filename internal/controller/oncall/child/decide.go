@@ -97,18 +97,23 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 // findOwn returns the item of an object, or nil. It fails if the external name is invalid, several
 // items match, or the item belongs to a sibling.
 func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
-	ref, err := referenceOf(mg, e.team)
+	id, err := identity.ExternalID(mg)
 	if err != nil {
 		return nil, err
 	}
-	if e.kind.Single && ref.ID == 0 && ref.Unfinished == nil {
-		// A team has only one policy. Adopt it if it is identical: Find searches for the properties
-		// in Unfinished, as it does after an interrupted create.
-		ref.Unfinished = &f.want
+	var own *Item
+	var ids []int64
+	b := bindingOf(mg)
+	for _, i := range f.items {
+		if e.isOwn(i, id, b, f) {
+			own = &i
+			ids = append(ids, i.ID)
+		}
 	}
-	own, err := ref.Find(f.items, f.ownedBySibling)
-	if err != nil {
-		return nil, report.Blocked(v1alpha1.ReasonConflict, "%ss: %s", e.kind.Noun, err)
+	if len(ids) > 1 {
+		slices.Sort(ids)
+		return nil, report.Blocked(v1alpha1.ReasonConflict,
+			"%ss: the result of an interrupted create has one of the ids %v: delete all but one of them", e.kind.Noun, ids)
 	}
 	for _, s := range f.siblings {
 		if own != nil && s.id == own.ID && s.older { // A user has copied the sibling's annotations.
@@ -117,6 +122,25 @@ func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
 		}
 	}
 	return own, nil
+}
+
+// isOwn reports whether an item belongs to the object with this id as its external name (0: none)
+// and this binding. The server does not store who created an item, and names are not unique. So the
+// wanted name alone is not enough.
+func (e *external[T]) isOwn(i Item, id int64, b *binding, f facts) bool {
+	teamRecreated := b.teamRecreated(e.team)
+	switch {
+	case id != 0 && !teamRecreated: // It is the item, even if a user has renamed it.
+		return i.ID == id
+	case f.ownedBySibling(i):
+		return false
+	case id != 0: // The server may have given the id to another item.
+		return i.ID == id && identity.SameName(b.Name, i.Name)
+	case b != nil && !teamRecreated: // A create was interrupted.
+		return identity.SameName(b.Name, i.Name) && i.Detail == b.Detail
+	}
+	// A team has only one policy. The object adopts it if it is identical.
+	return e.kind.Single && identity.SameName(f.want.Name, i.Name) && i.Detail == f.want.Detail
 }
 
 // planChanges returns the plan that creates, replaces or updates the object's own item.
@@ -135,8 +159,7 @@ func (e *external[T]) planChanges(mg T, f facts, own *Item) (plan, error) {
 	if conflict == nil {
 		return plan{want: f.want, create: true}, nil
 	}
-	teamRecreated := b != nil && b.Incarnation != e.team.incarnation
-	if teamRecreated {
+	if b.teamRecreated(e.team) {
 		// Remove the stale binding first, so that a user can adopt the conflicting item by setting its
 		// id. The next reconcile reports the conflict.
 		return plan{unbind: true}, nil
@@ -179,8 +202,8 @@ func (e *external[T]) siblingsOf(ctx context.Context, mg T) ([]sibling, error) {
 				continue
 			}
 			s := sibling{name: o.GetName(), older: older(o, mg)}
-			if ref, err := referenceOf(o, e.team); err == nil && ref.TrustID { // Not an id from before the team was recreated.
-				s.id = ref.ID
+			if id, err := identity.ExternalID(o); err == nil && !bindingOf(o).teamRecreated(e.team) {
+				s.id = id
 			}
 			all = append(all, s)
 		}

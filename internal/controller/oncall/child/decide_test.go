@@ -47,6 +47,7 @@ func TestDecide(t *testing.T) {
 	}
 	own := &binding{Child: "uid", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
 	earlier := &binding{Child: "uid", Team: "team", Incarnation: "earlier", Name: "watchdog", Detail: "critical"}
+	upperCase := &binding{Child: "uid", Team: "team", Incarnation: "now", Name: "Watchdog", Detail: "critical"}
 	copied := &binding{Child: "other", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
 	blocked := report.Blocked(v1alpha1.ReasonWebhookSecretLost, "lost")
 	cases := map[string]struct {
@@ -62,34 +63,40 @@ func TestDecide(t *testing.T) {
 		want    string
 		reason  xpv2.ConditionReason
 	}{
-		"New":             {want: "create"},
-		"UpToDate":        {id: "7", binding: own, items: []Item{item(7, "watchdog")}, want: "watchdog"},
-		"Created":         {binding: own, items: []Item{item(7, "watchdog")}, want: "watchdog save"},
-		"CreateLost":      {binding: own, want: "create"},
-		"ChangedByHand":   {id: "7", binding: own, items: []Item{item(7, "x")}, want: "x update save"},
-		"DeletedByHand":   {id: "7", binding: own, want: "create"},
-		"HandedOver":      {id: "7", items: []Item{item(7, "watchdog")}, want: "watchdog save"},
-		"Replaced":        {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{replace: true}, want: "watchdog create"},
-		"CheckFails":      {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: blocked}, reason: v1alpha1.ReasonWebhookSecretLost},
-		"NameTaken":       {items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
-		"NotAnID":         {id: "x", reason: v1alpha1.ReasonExternalNameInvalid},
-		"Ambiguous":       {binding: own, items: []Item{item(7, "watchdog"), item(8, "watchdog")}, reason: v1alpha1.ReasonConflict},
-		"Copied":          {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, reason: v1alpha1.ReasonConflict},
-		"OtherTeam":       {id: "7", binding: earlier, items: []Item{item(7, "x")}, want: "create"},
-		"OtherTeamTaken":  {id: "7", binding: earlier, items: []Item{item(7, "x"), item(8, "watchdog")}, want: "forget"},
-		"CopiedBinding":   {binding: copied, items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
-		"OtherTeamCreate": {binding: earlier, items: []Item{item(7, "watchdog")}, want: "forget"},
-		"TeamGone":        {id: "7", binding: own, gone: true, reason: v1alpha1.ReasonWaitingForTeam},
-		"Leaving":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, leaving: true, want: "watchdog forget"},
-		"Deleted":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, deleted: true, want: "watchdog"},
-		"DeletedCopy":     {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, deleted: true},
-		"DeletedOther":    {id: "7", binding: earlier, items: []Item{item(7, "x")}, deleted: true},
-		"DeletedOthers":   {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, deleted: true},
-		"OtherTeamOthers": {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, want: "forget"},
-		"SingleTaken":     {single: true, items: []Item{item(1, "x")}, reason: v1alpha1.ReasonConflict},
-		"SingleEqual":     {single: true, items: []Item{item(1, "watchdog")}, want: "watchdog save"},
-		"SingleOfYounger": {single: true, items: []Item{item(1, "x")}, others: []sibling{{id: 1}}, want: "create"},
-		"SingleOfOlder":   {single: true, others: []sibling{{older: true}}, reason: v1alpha1.ReasonConflict},
+		"New":                {want: "create"},
+		"UpToDate":           {id: "7", binding: own, items: []Item{item(7, "watchdog")}, want: "watchdog"},
+		"Created":            {binding: own, items: []Item{item(7, "watchdog")}, want: "watchdog save"},
+		"CreateLost":         {binding: own, want: "create"},
+		"CreatedAmongOthers": {binding: own, items: []Item{item(3, "x"), item(4, "watchdog")}, want: "watchdog save"},
+		"CreatedElse":        {binding: own, items: []Item{{ID: 4, Name: "watchdog", Detail: "info"}}, reason: v1alpha1.ReasonConflict},
+		"CreatedBySibling":   {binding: own, items: []Item{item(4, "watchdog")}, others: []sibling{{id: 4}}, reason: v1alpha1.ReasonConflict},
+		"CreatedInLowerCase": {binding: upperCase, items: []Item{item(4, "watchdog")}, want: "watchdog save"},
+		"OtherID":            {id: "7", binding: own, items: []Item{item(8, "x")}, want: "create"},
+		"OtherTeamSameName":  {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, want: "watchdog save"},
+		"ChangedByHand":      {id: "7", binding: own, items: []Item{item(7, "x")}, want: "x update save"},
+		"DeletedByHand":      {id: "7", binding: own, want: "create"},
+		"HandedOver":         {id: "7", items: []Item{item(7, "watchdog")}, want: "watchdog save"},
+		"Replaced":           {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{replace: true}, want: "watchdog create"},
+		"CheckFails":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: blocked}, reason: v1alpha1.ReasonWebhookSecretLost},
+		"NameTaken":          {items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
+		"NotAnID":            {id: "x", reason: v1alpha1.ReasonExternalNameInvalid},
+		"Ambiguous":          {binding: own, items: []Item{item(7, "watchdog"), item(8, "watchdog")}, reason: v1alpha1.ReasonConflict},
+		"Copied":             {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, reason: v1alpha1.ReasonConflict},
+		"OtherTeam":          {id: "7", binding: earlier, items: []Item{item(7, "x")}, want: "create"},
+		"OtherTeamTaken":     {id: "7", binding: earlier, items: []Item{item(7, "x"), item(8, "watchdog")}, want: "forget"},
+		"CopiedBinding":      {binding: copied, items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
+		"OtherTeamCreate":    {binding: earlier, items: []Item{item(7, "watchdog")}, want: "forget"},
+		"TeamGone":           {id: "7", binding: own, gone: true, reason: v1alpha1.ReasonWaitingForTeam},
+		"Leaving":            {id: "7", binding: own, items: []Item{item(7, "watchdog")}, leaving: true, want: "watchdog forget"},
+		"Deleted":            {id: "7", binding: own, items: []Item{item(7, "watchdog")}, deleted: true, want: "watchdog"},
+		"DeletedCopy":        {id: "7", items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7, older: true}}, deleted: true},
+		"DeletedOther":       {id: "7", binding: earlier, items: []Item{item(7, "x")}, deleted: true},
+		"DeletedOthers":      {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, deleted: true},
+		"OtherTeamOthers":    {id: "7", binding: earlier, items: []Item{item(7, "watchdog")}, others: []sibling{{id: 7}}, want: "forget"},
+		"SingleTaken":        {single: true, items: []Item{item(1, "x")}, reason: v1alpha1.ReasonConflict},
+		"SingleEqual":        {single: true, items: []Item{item(1, "watchdog")}, want: "watchdog save"},
+		"SingleOfYounger":    {single: true, items: []Item{item(1, "x")}, others: []sibling{{id: 1}}, want: "create"},
+		"SingleOfOlder":      {single: true, others: []sibling{{older: true}}, reason: v1alpha1.ReasonConflict},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

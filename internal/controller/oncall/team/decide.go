@@ -117,50 +117,61 @@ func serverWasReset(cred *credential.Credential, s *connect.Server) bool {
 	return cred.Endpoint == s.Endpoint && idsKnown && cred.ServerID != s.ServerID
 }
 
-// findOwnTeam returns the team of the object, or nil. It returns a BlockedError if the team with the
-// stored id may have another owner. A team matches in one of three ways:
-//   - by its id alone, if the object's service account is in that team or a user has chosen the id;
-//   - by the stored id and the stored name;
-//   - by the name of an interrupted create, if no other Team object manages it.
+// findOwnTeam returns the team of the object, or nil. The server does not store who created a team.
+// So findOwnTeam returns a BlockedError if the team may have another owner.
 func findOwnTeam(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
-	if cred.TeamID != 0 && serverWasReset(cred, s) {
+	if cred.TeamID != 0 {
+		return findStoredTeam(cred, s, f)
+	}
+	if cred.PendingTeamName != "" {
+		return findPendingTeam(cred.PendingTeamName, f)
+	}
+	// A user can set the external name to take a team over.
+	id, _ := candidateID(mg, cred) // gather has reported an invalid external name.
+	if other := f.managedBy[id]; other != "" {
+		return nil, report.Blocked(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", id, other)
+	}
+	return f.team(id), nil
+}
+
+// findStoredTeam returns the team with the stored id, or nil. A restored server can give that id to
+// another team, so the team must also have the object's service account or the stored name.
+func findStoredTeam(cred *credential.Credential, s *connect.Server, f facts) (*terdut.Team, error) {
+	if serverWasReset(cred, s) {
 		return nil, nil
 	}
+	team := f.team(cred.TeamID)
 	// The name of the account is unique to this object. So the account proves that the stored id
 	// still refers to the object's team, even at another endpoint.
-	hasOwnAccount := f.account != nil && f.account.TeamID == cred.TeamID
-	if cred.TeamID != 0 && cred.Endpoint != s.Endpoint && !hasOwnAccount {
+	if f.account != nil && f.account.TeamID == cred.TeamID {
+		return team, nil
+	}
+	if cred.Endpoint != s.Endpoint {
 		return nil, report.Blocked(v1alpha1.ReasonServerChanged,
 			"the config refers to the server %q, and team %d is on %q: nothing is changed until the config refers to that one again",
 			s.Endpoint, cred.TeamID, cred.Endpoint)
 	}
-	// The id is the stored one, or else the external name that a user has set to take a team over.
-	id, _ := candidateID(mg, cred) // gather has reported an invalid external name.
-	chosenByUser := id != cred.TeamID
-	ref := identity.Reference{ID: id, Name: cred.TeamNameOnServer, TrustID: hasOwnAccount || chosenByUser}
-	if cred.PendingTeamName != "" {
-		ref.Unfinished = &identity.Item{Name: cred.PendingTeamName}
-	}
-	items := make([]identity.Item, len(f.teams))
-	for i, t := range f.teams {
-		items[i] = identity.Item{ID: t.ID, Name: t.Name}
-	}
-	managedByOther := func(i identity.Item) bool { return f.managedBy[i.ID] != "" }
-	own, err := ref.Find(items, managedByOther)
-	if err != nil {
-		return nil, report.Blocked(v1alpha1.ReasonConflict, "teams: %s", err)
-	}
-	if own == nil && f.team(cred.TeamID) != nil {
+	if team != nil && !identity.SameName(cred.TeamNameOnServer, team.Name) {
 		return nil, report.Blocked(v1alpha1.ReasonConflict,
 			"team %d has another name than before and no service account of this object: it may have another owner", cred.TeamID)
 	}
-	if own == nil {
-		return nil, nil
+	return team, nil
+}
+
+// findPendingTeam returns the result of an interrupted create, or nil. That is the team with the
+// name, if no other Team object manages it.
+func findPendingTeam(name string, f facts) (*terdut.Team, error) {
+	var own *terdut.Team
+	for _, t := range f.teams {
+		if !identity.SameName(name, t.Name) || f.managedBy[t.ID] != "" {
+			continue
+		}
+		if own != nil {
+			return nil, report.Blocked(v1alpha1.ReasonConflict, "the result of an interrupted create is team %d or %d: delete one of them", own.ID, t.ID)
+		}
+		own = &t
 	}
-	if managedByOther(*own) { // Find skips such teams, except when it matches by id alone.
-		return nil, report.Blocked(v1alpha1.ReasonConflict, "team %d is already managed by Team %q", own.ID, f.managedBy[own.ID])
-	}
-	return f.team(own.ID), nil
+	return own, nil
 }
 
 // annotationGroups is the annotation with the OIDC groups that were set last. It is only used if

@@ -29,6 +29,9 @@ func TestDecide(t *testing.T) {
 	ready := facts{
 		teams: []terdut.Team{team}, account: &terdut.ServiceAccount{ID: 3, TeamID: 7}, keys: []int64{5}, keyWorks: true,
 	}
+	pending := func(c *credential.Credential) {
+		*c = credential.Credential{ServerInfo: server, PendingTeamName: "Platform"}
+	}
 	// hidden returns a spec with groups that were set for a team.
 	hidden := func(made string) func(*v1alpha1.Team) {
 		return func(mg *v1alpha1.Team) {
@@ -55,10 +58,18 @@ func TestDecide(t *testing.T) {
 			reason: v1alpha1.ReasonConflict,
 		},
 		"CreateInterrupted": {
-			cred: func(c *credential.Credential) {
-				*c = credential.Credential{ServerInfo: server, PendingTeamName: "platform"}
-			},
+			cred:  pending,
 			facts: func(f *facts) { *f = facts{teams: f.teams} }, want: []step{takeOverTeam, createAccount},
+		},
+		"CreateInterruptedAndTaken": {
+			cred:   pending,
+			facts:  func(f *facts) { *f = facts{teams: f.teams, managedBy: map[int64]string{7: "ops/other"}} },
+			reason: v1alpha1.ReasonConflict,
+		},
+		"CreateInterruptedAndAmbiguous": {
+			cred:   pending,
+			facts:  func(f *facts) { *f = facts{teams: []terdut.Team{team, {ID: 8, Name: "Platform"}}} },
+			reason: v1alpha1.ReasonConflict,
 		},
 		"HandedOver": {
 			spec: func(mg *v1alpha1.Team) { meta.SetExternalName(mg, "7") },
