@@ -38,6 +38,10 @@ const (
 	ConfigByBootstrap = "bootstrap"
 )
 
+// ConfigBySecret finds both kinds of on-call provider configs by the Secret with their API key, as
+// "namespace/name".
+const ConfigBySecret = "spec.secretRef"
+
 // Add adds the indexes of a kind, if it has any. Call it once, before the cache watches that kind.
 func Add(mgr ctrl.Manager, kind schema.GroupVersionKind) error {
 	empty, err := mgr.GetScheme().New(kind)
@@ -92,7 +96,9 @@ func keysOf(o client.Object) map[string][]string {
 	case *accessv1alpha1.Policy, *accessv1alpha1.KubernetesAuthRole, *accessv1alpha1.AppRole, *oncallv1alpha1.Team:
 		return map[string][]string{connect.IndexConfig: connect.ConfigKeyOf(o)}
 	case *oncallv1alpha1.ProviderConfig:
-		return map[string][]string{ConfigByBootstrap: {orZero(o.Spec.BootstrapRef).Name}}
+		return map[string][]string{ConfigByBootstrap: {orZero(o.Spec.BootstrapRef).Name}, ConfigBySecret: {o.Namespace + "/" + orZero(o.Spec.SecretRef).Name}}
+	case *oncallv1alpha1.ClusterProviderConfig:
+		return map[string][]string{ConfigBySecret: {o.Spec.SecretRef.Namespace + "/" + o.Spec.SecretRef.Name}}
 	case *oncallv1alpha1.Bootstrap:
 		return map[string][]string{BySecret: {orZero(o.Spec.ForProvider.AdminKeySecretRef).Name}}
 	case *oncallv1alpha1.EscalationPolicy, *oncallv1alpha1.DeadmanSwitch:

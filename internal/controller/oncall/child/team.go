@@ -9,7 +9,6 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -58,15 +57,16 @@ func waitErrorf(format string, args ...any) error {
 // returns the previous one until the item there is deleted. Endpoint, id and API key are from the
 // Secret in the provider's namespace, never from a spec or a status.
 func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, error) {
-	boundTeam, err := c.boundTeamOf(ctx, mg)
-	if err != nil {
-		return nil, err
+	teams := &v1alpha1.TeamList{}
+	if err := c.Kube.List(ctx, teams, client.InNamespace(mg.GetNamespace())); err != nil {
+		return nil, fmt.Errorf("cannot list Teams: %w", err)
 	}
+	boundTeam := boundTeamOf(mg, teams.Items)
 	deleted := meta.WasDeleted(mg)
 	if deleted && boundTeam != nil {
 		return c.connectTeam(ctx, boundTeam)
 	}
-	specTeam, err := c.specTeamOf(ctx, mg)
+	specTeam, err := specTeamOf(mg, teams.Items)
 	if err != nil {
 		return nil, err
 	}
@@ -95,19 +95,39 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 
 // boundTeamOf returns the Team that the object's item was created in, or nil. The object's binding
 // annotation has the uid of that Team.
-func (c *Connector[T]) boundTeamOf(ctx context.Context, mg setup.Object) (*v1alpha1.Team, error) {
+func boundTeamOf(mg client.Object, teams []v1alpha1.Team) *v1alpha1.Team {
 	b := bindingOf(mg)
-	if b == nil {
-		return nil, nil
+	for i := range teams {
+		if b != nil && b.Team == teams[i].GetUID() {
+			return &teams[i]
+		}
 	}
-	l := &v1alpha1.TeamList{}
-	if err := c.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace())); err != nil {
-		return nil, fmt.Errorf("cannot list Teams: %w", err)
+	return nil
+}
+
+// specTeamOf returns the Team that the spec refers to, or a waitError.
+func specTeamOf(mg client.Object, teams []v1alpha1.Team) (*v1alpha1.Team, error) {
+	var team *v1alpha1.Team
+	var names []string
+	for i := range teams {
+		if index.RefersToTeam(mg, &teams[i]) {
+			team = &teams[i]
+			names = append(names, team.Name)
+		}
 	}
-	if i := slices.IndexFunc(l.Items, func(o v1alpha1.Team) bool { return o.GetUID() == b.Team }); i >= 0 {
-		return &l.Items[i], nil
+	if len(names) == 1 {
+		return team, nil
 	}
-	return nil, nil
+	p, _ := index.TeamParametersOf(mg)
+	if p.TeamRef != nil {
+		return nil, &waitError{message: fmt.Sprintf("Team %q does not exist", p.TeamRef.Name), teamMissing: true}
+	}
+	selector := labels.FormatLabels(p.TeamSelector.MatchLabels)
+	if len(names) == 0 {
+		return nil, &waitError{message: "no Team has the labels " + selector, teamMissing: true}
+	}
+	slices.Sort(names)
+	return nil, waitErrorf("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
 }
 
 // connectTeam returns a Team with a client, or a waitError if it has no API key. It need not be Ready.
@@ -143,36 +163,4 @@ func (c *Connector[T]) checkAllowed(ctx context.Context, team *Team) error {
 		return waitErrorf("Team %q must not be changed: %s", team.Object.Name, err)
 	}
 	return err
-}
-
-// specTeamOf returns the Team that the spec refers to.
-func (c *Connector[T]) specTeamOf(ctx context.Context, mg client.Object) (*v1alpha1.Team, error) {
-	p, _ := index.TeamParametersOf(mg)
-	if p.TeamRef != nil {
-		team := &v1alpha1.Team{}
-		if err := c.Kube.Get(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: p.TeamRef.Name}, team); err != nil {
-			if kerrors.IsNotFound(err) {
-				return nil, &waitError{message: fmt.Sprintf("Team %q does not exist", p.TeamRef.Name), teamMissing: true}
-			}
-			return nil, fmt.Errorf("cannot get Team %q: %w", p.TeamRef.Name, err)
-		}
-		return team, nil
-	}
-	l := &v1alpha1.TeamList{}
-	if err := c.Kube.List(ctx, l, client.InNamespace(mg.GetNamespace()), client.MatchingLabels(p.TeamSelector.MatchLabels)); err != nil {
-		return nil, fmt.Errorf("cannot list Teams: %w", err)
-	}
-	selector := labels.FormatLabels(p.TeamSelector.MatchLabels)
-	switch len(l.Items) {
-	case 0:
-		return nil, &waitError{message: "no Team has the labels " + selector, teamMissing: true}
-	case 1:
-		return &l.Items[0], nil
-	}
-	names := make([]string, len(l.Items))
-	for i := range l.Items {
-		names[i] = l.Items[i].Name
-	}
-	slices.Sort(names)
-	return nil, waitErrorf("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
 }

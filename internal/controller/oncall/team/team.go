@@ -40,15 +40,14 @@ import (
 // Setup starts the controller of Teams.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	kube := mgr.GetClient()
-	w := watches{kube: kube, store: o.Credentials, oncall: o.Oncall}
 	return setup.Managed(mgr, o, Managed(mgr, o),
 		setup.WatchConfigs(kube, func() resource.ManagedList { return &v1alpha1.TeamList{} }, map[string]client.Object{
 			connect.KindProviderConfig:        &v1alpha1.ProviderConfig{},
 			connect.KindClusterProviderConfig: &v1alpha1.ClusterProviderConfig{},
 		}),
-		setup.WatchSecrets(w.ofSecret),
-		w.bootstraps,
-		w.namespaces,
+		setup.WatchSecrets(teamsOfSecret(kube, o.Credentials)),
+		watchBootstraps(kube),
+		watchNamespaces(kube),
 	)
 }
 
@@ -86,62 +85,47 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.Team) (managed.Typ
 	return report.ErrorsAsConditions(c.Reporter, e), err
 }
 
-// watches finds the Teams that depend on a changed object.
-type watches struct {
-	kube   client.Reader
-	store  *credential.Store
-	oncall *connect.Oncall
-}
-
-// bootstraps reconciles the Teams that use the key of a Bootstrap.
-func (w watches) bootstraps(b *builder.Builder) {
-	b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		var rs []reconcile.Request
-		byBootstrap := client.MatchingFields{index.ConfigByBootstrap: o.GetName()}
-		for _, pc := range setup.ListKeys(ctx, w.kube, &v1alpha1.ProviderConfigList{}, client.InNamespace(o.GetNamespace()), byBootstrap) {
-			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, pc.Namespace, pc.Name)...)
+// teamsOfSecret returns the Team whose credential is in a Secret, and the Teams of the configs that
+// read their key from it.
+func teamsOfSecret(kube client.Reader, store *credential.Store) handler.MapFunc {
+	return func(ctx context.Context, s client.Object) []reconcile.Request {
+		bySecret := client.MatchingFields{index.ConfigBySecret: client.ObjectKeyFromObject(s).String()}
+		rs := slices.Concat(
+			teamsOfConfigs(ctx, kube, connect.KindProviderConfig, &v1alpha1.ProviderConfigList{}, bySecret),
+			teamsOfConfigs(ctx, kube, connect.KindClusterProviderConfig, &v1alpha1.ClusterProviderConfigList{}, bySecret),
+		)
+		if kind, n, ok := store.OwnerOfSecret(s); ok && kind == v1alpha1.TeamKind {
+			rs = append(rs, reconcile.Request{NamespacedName: n})
 		}
 		return rs
-	}))
+	}
 }
 
-// namespaces reconciles the Teams of a namespace when its labels change, because a config can
+// watchBootstraps reconciles the Teams that use the key of a Bootstrap.
+func watchBootstraps(kube client.Reader) func(*builder.Builder) {
+	return func(b *builder.Builder) {
+		b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
+			return teamsOfConfigs(ctx, kube, connect.KindProviderConfig, &v1alpha1.ProviderConfigList{},
+				client.InNamespace(o.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: o.GetName()})
+		}))
+	}
+}
+
+// watchNamespaces reconciles the Teams of a namespace when its labels change, because a config can
 // select namespaces by labels.
-func (w watches) namespaces(b *builder.Builder) {
-	b.WatchesMetadata(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-		return setup.ListKeys(ctx, w.kube, &v1alpha1.TeamList{}, client.InNamespace(o.GetName()))
-	}), builder.WithPredicates(predicate.LabelChangedPredicate{}))
+func watchNamespaces(kube client.Reader) func(*builder.Builder) {
+	return func(b *builder.Builder) {
+		b.WatchesMetadata(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
+			return setup.ListKeys(ctx, kube, &v1alpha1.TeamList{}, client.InNamespace(o.GetName()))
+		}), builder.WithPredicates(predicate.LabelChangedPredicate{}))
+	}
 }
 
-// ofSecret returns the Team whose credential is in a Secret, and the Teams of the configs that read
-// their key from it.
-func (w watches) ofSecret(ctx context.Context, s client.Object) []reconcile.Request {
-	var rs []reconcile.Request
-	if kind, n, ok := w.store.OwnerOfSecret(s); ok && kind == v1alpha1.TeamKind {
-		rs = append(rs, reconcile.Request{NamespacedName: n})
-	}
-	key := client.ObjectKeyFromObject(s)
-	configs := &v1alpha1.ProviderConfigList{}
-	if err := w.kube.List(ctx, configs, client.InNamespace(s.GetNamespace())); err != nil {
-		return rs
-	}
-	for i := range configs.Items {
-		if slices.Contains(w.oncall.Secrets(&configs.Items[i]), key) {
-			rs = append(rs, w.ofConfig(ctx, connect.KindProviderConfig, s.GetNamespace(), configs.Items[i].Name)...)
-		}
-	}
-	clusterConfigs := &v1alpha1.ClusterProviderConfigList{}
-	if err := w.kube.List(ctx, clusterConfigs); err != nil {
-		return rs
-	}
-	for i := range clusterConfigs.Items {
-		if slices.Contains(w.oncall.Secrets(&clusterConfigs.Items[i]), key) {
-			rs = append(rs, w.ofConfig(ctx, connect.KindClusterProviderConfig, "", clusterConfigs.Items[i].Name)...)
-		}
+// teamsOfConfigs lists provider configs of a kind, and returns the Teams that refer to them.
+func teamsOfConfigs(ctx context.Context, kube client.Reader, kind string, configs client.ObjectList, opts ...client.ListOption) (rs []reconcile.Request) {
+	for _, pc := range setup.ListKeys(ctx, kube, configs, opts...) {
+		byConfig := client.MatchingFields{connect.IndexConfig: connect.ConfigKey(kind, pc.Namespace, pc.Name)}
+		rs = append(rs, setup.ListKeys(ctx, kube, &v1alpha1.TeamList{}, byConfig)...)
 	}
 	return rs
-}
-
-func (w watches) ofConfig(ctx context.Context, kind, namespace, name string) []reconcile.Request {
-	return setup.ListKeys(ctx, w.kube, &v1alpha1.TeamList{}, client.MatchingFields{connect.IndexConfig: connect.ConfigKey(kind, namespace, name)})
 }
