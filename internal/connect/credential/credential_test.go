@@ -33,7 +33,8 @@ func newTeam() *v1alpha1.Team {
 
 func full(o Owner) *Credential {
 	c := New(o)
-	c.Endpoint, c.CABundle, c.ServerID, c.InstanceKeyOwner = "http://terdut", "pem", "first", Owner{Kind: "Bootstrap", Namespace: "ops", Name: "terdut", UID: "two"}
+	c.Endpoint, c.CABundle, c.ServerID = "http://terdut", "pem", "first"
+	c.InstanceKeyOwner = Owner{Kind: "Bootstrap", Namespace: "ops", Name: "terdut", UID: "two"}
 	c.NamespaceUID, c.FormerUID = "namespace", "former"
 	c.PendingTeamName, c.TeamID, c.TeamName, c.TeamNameOnServer = "next", 7, "Platform", "platform"
 	c.ServiceAccountID, c.KeyID, c.Trigger, c.Token, c.AdminToken = 8, 9, "2026", "token", "admin"

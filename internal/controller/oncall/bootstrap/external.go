@@ -45,7 +45,8 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed
 	case setup.OnlyObserves(mg):
 		return e.observeOnly(ctx, mg)
 	case c.Stored() && c.Endpoint != e.server.Endpoint():
-		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonConflict, "the service account is on %q: the endpoint cannot be changed", c.Endpoint)
+		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonConflict,
+			"the service account is on %q: the endpoint cannot be changed", c.Endpoint)
 	case c.Complete(): // It has the API key of the account.
 		return e.observeKey(ctx, mg)
 	}

@@ -49,7 +49,7 @@ func TestDecide(t *testing.T) {
 	earlier := &binding{Child: "uid", Team: "team", Incarnation: "earlier", Name: "watchdog", Detail: "critical"}
 	upperCase := &binding{Child: "uid", Team: "team", Incarnation: "now", Name: "Watchdog", Detail: "critical"}
 	copied := &binding{Child: "other", Team: "team", Incarnation: "now", Name: "watchdog", Detail: "critical"}
-	blocked := report.Blocked(v1alpha1.ReasonWebhookSecretLost, "lost")
+	lost := report.Blocked(v1alpha1.ReasonWebhookSecretLost, "lost")
 	cases := map[string]struct {
 		id      string
 		binding *binding
@@ -77,7 +77,7 @@ func TestDecide(t *testing.T) {
 		"DeletedByHand":      {id: "7", binding: own, want: "create"},
 		"HandedOver":         {id: "7", items: []Item{item(7, "watchdog")}, want: "watchdog save"},
 		"Replaced":           {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{replace: true}, want: "watchdog create"},
-		"CheckFails":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: blocked}, reason: v1alpha1.ReasonWebhookSecretLost},
+		"CheckFails":         {id: "7", binding: own, items: []Item{item(7, "watchdog")}, check: checked{err: lost}, reason: v1alpha1.ReasonWebhookSecretLost},
 		"NameTaken":          {items: []Item{item(7, "watchdog")}, reason: v1alpha1.ReasonConflict},
 		"NotAnID":            {id: "x", reason: v1alpha1.ReasonExternalNameInvalid},
 		"Ambiguous":          {binding: own, items: []Item{item(7, "watchdog"), item(8, "watchdog")}, reason: v1alpha1.ReasonConflict},

@@ -106,8 +106,8 @@ func hasUsers(p v1alpha1.EscalationPolicyParameters) bool {
 	})
 }
 
-// desired returns the policy for the server, with ids in place of usernames. It returns a BlockedError
-// if a username does not identify exactly one user.
+// desired returns the policy for the server, with ids in place of usernames. It returns a
+// BlockedError if a username does not identify exactly one user.
 func desired(p v1alpha1.EscalationPolicyParameters, users []terdut.User) (terdut.EscalationPolicy, error) {
 	ids := map[string][]int64{}
 	for _, u := range users {

@@ -29,13 +29,14 @@ func TestDecide(t *testing.T) {
 	ready := facts{
 		teams: []terdut.Team{team}, account: &terdut.ServiceAccount{ID: 3, TeamID: 7}, keys: []int64{5}, keyWorks: true,
 	}
+	group := "owners"
 	pending := func(c *credential.Credential) {
 		*c = credential.Credential{ServerInfo: server, PendingTeamName: "Platform"}
 	}
 	// hidden returns a spec with groups that were set for a team.
 	hidden := func(made string) func(*v1alpha1.Team) {
 		return func(mg *v1alpha1.Team) {
-			o := &v1alpha1.OIDCGroups{OwnerGroup: new("owners")}
+			o := &v1alpha1.OIDCGroups{OwnerGroup: &group}
 			mg.Spec.ForProvider.OIDC = o
 			meta.AddAnnotations(mg, map[string]string{annotationGroups: encodeGroups(&credential.Credential{Incarnation: made}, o)})
 		}
@@ -128,7 +129,7 @@ func TestDecide(t *testing.T) {
 			spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.KeyRotation = &v1alpha1.KeyRotation{Trigger: "2"} }, want: []step{createKey, revokeKeys},
 		},
 		"SecondKey":    {facts: func(f *facts) { f.keys = append(f.keys, 6) }, want: []step{revokeKeys}},
-		"GroupsInSpec": {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: new("owners")} }, want: []step{setGroups}},
+		"GroupsInSpec": {spec: func(mg *v1alpha1.Team) { mg.Spec.ForProvider.OIDC = &v1alpha1.OIDCGroups{OwnerGroup: &group} }, want: []step{setGroups}},
 		"GroupsHidden": {
 			spec: hidden("made"), facts: func(f *facts) { f.teams = []terdut.Team{{ID: 7, Name: "platform", HidesGroups: true}} },
 		},

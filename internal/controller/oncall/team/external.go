@@ -39,7 +39,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 		return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, nil
 	}
 	e.setStatus(mg)
-	if e.configErr != nil {
+	if e.configErr != nil { // This is not a failure: the Team waits for a change of the config.
 		return managed.ExternalObservation{}, report.Blocked(connect.ReasonOf(e.configErr, v1alpha1.ReasonConfigNotReady), "%s", e.configErr)
 	}
 	if setup.OnlyObserves(mg) {
@@ -52,7 +52,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 	if e.plan, err = decide(mg, e.cred, e.server, e.facts); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	if slices.Contains(e.plan.steps, createTeam) {
+	if slices.Contains(e.plan.steps, createTeam) { // The runtime calls Create next.
 		e.MarkCreating(mg)
 		return report.Absent, nil
 	}
@@ -62,7 +62,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 			return managed.ExternalObservation{}, err
 		}
 	}
-	if len(e.plan.steps) > 0 {
+	if len(e.plan.steps) > 0 { // The runtime calls Update next.
 		return report.Outdated, nil
 	}
 	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
@@ -114,7 +114,7 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.Team) error {
 	return nil
 }
 
-// setStatus copies the ids in the credential to the status. The provider never reads them from there.
+// setStatus copies the credential's ids to the status. The provider never reads them from there.
 func (e *external) setStatus(mg *v1alpha1.Team) {
 	c := e.cred
 	mg.Status.AtProvider = v1alpha1.TeamObservation{}

@@ -19,7 +19,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
 )
 
-// TestTeamsOfSecret verifies that a change of a Secret reconciles the Teams of the configs that read it.
+// TestTeamsOfSecret verifies that a Secret reconciles the Teams of the configs that read it.
 func TestTeamsOfSecret(t *testing.T) {
 	local := &v1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "terdut"}}
 	local.Spec.SecretRef = &commonv1alpha1.LocalSecretKeySelector{Name: "key"}
