@@ -53,7 +53,7 @@ var kinds = map[string]kind{
 		markers: map[string][]string{
 			"policy": {
 				"+kubebuilder:validation:MinLength=1", "+kubebuilder:validation:MaxLength=65536",
-				// The owner is stored in a comment. JSON has no comments.
+				// The provider puts a rule in HCL before the text, to mark the owner.
 				`+kubebuilder:validation:XValidation:rule="!self.matches('^[[:space:]]*[{]')",message="policy must be HCL, not JSON"`,
 			},
 		},

@@ -66,7 +66,7 @@ func TestFields(t *testing.T) {
 	} {
 		t.Run("Policy/"+name, func(t *testing.T) {
 			p := newPolicy("tenants.shop.fields", text)
-			mark := "# terdut-owner:here/" + string(p.UID) + "/" + string(p.UID) + "/shop/orders\n"
+			mark := denyRule(markOf(p))
 			settles(t, newProvider(t, p), p, "sys/policies/acl/", map[string]any{"policy": mark + "# other"})
 		})
 	}

@@ -22,10 +22,9 @@ func TestPolicyLifecycle(t *testing.T) {
 	mg := newPolicy(name, rules)
 	p.reconcileIdle(t, mg)
 	assertReady(t, mg, xpv2.ReasonAvailable)
-	text := read(t, path)["policy"].(string)
-	mark, rest, _ := strings.Cut(text, "\n")
-	if want := "# terdut-owner:here/uid-of-" + name + "/uid-of-" + name + "/shop/orders"; mark != want || rest != rules {
-		t.Errorf("policy is %q", text)
+	mark := denyRule("terdut-owner:here/uid-of-" + name + "/uid-of-" + name + "/shop/orders")
+	if got := read(t, path)["policy"]; got != mark+rules {
+		t.Errorf("policy is %q", got)
 	}
 	if got := ptr.Deref(mg.Status.AtProvider.Policy, ""); got != rules {
 		t.Errorf("status.atProvider.policy is %q", got)
@@ -34,14 +33,14 @@ func TestPolicyLifecycle(t *testing.T) {
 	mg.Spec.ForProvider.Policy = ptr.To(rules + "\n# more\n")
 	p.reconcileIdle(t, mg)
 	assertReady(t, mg, xpv2.ReasonAvailable)
-	if got := read(t, path)["policy"]; got != mark+"\n"+rules+"\n# more\n" {
+	if got := read(t, path)["policy"]; got != mark+rules+"\n# more\n" {
 		t.Errorf("after a change, policy is %q", got)
 	}
 
 	// Changes by other clients are reverted.
-	put(t, path, map[string]any{"policy": mark + "\npath \"*\" { capabilities = [\"read\"] }"})
+	put(t, path, map[string]any{"policy": mark + "path \"*\" { capabilities = [\"read\"] }"})
 	p.reconcileIdle(t, mg)
-	if got := read(t, path)["policy"]; got != mark+"\n"+rules+"\n# more\n" {
+	if got := read(t, path)["policy"]; got != mark+rules+"\n# more\n" {
 		t.Errorf("after a change by another client, policy is %q", got)
 	}
 
@@ -57,16 +56,16 @@ func TestPolicyLifecycle(t *testing.T) {
 	}
 }
 
-// TestPolicyInJSON verifies that a policy in JSON is rejected, because JSON has no comments for the
-// owner.
+// TestPolicyInJSON verifies that a policy in JSON is not stored without a mark, even if it passes the
+// validation of the CRD.
 func TestPolicyInJSON(t *testing.T) {
 	p := newProvider(t, &accessv1alpha1.Policy{})
 	mg := newPolicy("tenants.shop.json", "\n "+`{"path": {"kv/data/x": {"capabilities": ["read"]}}}`)
-	if _, err := p.reconcile(t.Context(), mg); err == nil || !strings.Contains(err.Error(), "HCL") {
-		t.Errorf("want an error that recommends HCL, got: %v", err)
+	if _, err := p.reconcile(t.Context(), mg); err == nil || !strings.Contains(err.Error(), "failed to parse policy") {
+		t.Errorf("want an error of the parser, got: %v", err)
 	}
-	if w := p.transport.takeWrites(); len(w) > 0 {
-		t.Errorf("unexpected writes: %v", w)
+	if got := read(t, "sys/policies/acl/tenants.shop.json"); got != nil {
+		t.Errorf("policy is %v", got)
 	}
 }
 

@@ -68,9 +68,9 @@ func TestOwnershipMarkers(t *testing.T) {
 				}
 				return nil
 			}
-			// In a policy, only the first line can be a mark.
+			// In a policy, only the first rule can be a mark.
 			if tc.second == "" {
-				theirs := map[string]any{"policy": "# " + tc.mark + "\n# theirs"}
+				theirs := map[string]any{"policy": denyRule(tc.mark) + "# theirs"}
 				put(t, policyPath, theirs)
 				p := newProvider(t, &accessv1alpha1.Policy{}, mods(policyPath)...)
 				checkOwnership(t, p, newPolicy(name, rules), policyPath, theirs, tc.owned, tc.held)

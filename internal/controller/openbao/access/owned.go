@@ -14,10 +14,17 @@ import (
 )
 
 // This file keeps the provider from changing policies and roles of other owners. They have no
-// metadata, so a mark of ownership is part of the object: a comment in the first line of a policy,
-// or an additional token policy of a role. No policy has the name of a mark, so it grants nothing.
+// metadata, so the mark of ownership is an entry that grants nothing. A role has it as a token policy
+// that does not exist. A policy has it as the path of its first rule, which denies access.
 
 const markPrefix = "terdut-owner:"
+
+// ruleStart and ruleEnd enclose the mark in the first rule of a policy. The user's text follows the
+// complete rule and is never parsed, so it cannot change, hide or replace the mark.
+const (
+	ruleStart = `path "`
+	ruleEnd   = `" { capabilities = ["deny"] }`
+)
 
 // A mark identifies the owner of a policy or role: a claim, a composite or a managed resource. All
 // fields are in lower case, because OpenBao converts token policies to lower case.
@@ -58,10 +65,7 @@ func addMark(object openbao.Object, s openbao.Settings, m mark) error {
 	if strings.HasPrefix(object.Name, markPrefix) {
 		return &openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix}
 	}
-	if strings.HasPrefix(strings.TrimSpace(s.Text("policy")), "{") { // JSON has no comments.
-		return &openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy in JSON: convert it to HCL"}
-	}
-	s["policy"] = "# " + m.String() + "\n" + s.Text("policy")
+	s["policy"] = ruleStart + m.String() + ruleEnd + "\n" + s.Text("policy")
 	return nil
 }
 
@@ -69,11 +73,12 @@ func addMark(object openbao.Object, s openbao.Settings, m mark) error {
 // with several marks has no owner.
 func removeMark(kind openbao.Kind, s openbao.Settings) *mark {
 	if kind == openbao.KindPolicy {
-		first, rest, _ := strings.Cut(s.Text("policy"), "\n")
-		m := parseMark(strings.TrimPrefix(first, "# "))
-		if m != nil {
-			s["policy"] = rest
+		rule, rest, _ := strings.Cut(s.Text("policy"), "\n")
+		m := parseMark(strings.TrimSuffix(strings.TrimPrefix(rule, ruleStart), ruleEnd))
+		if m == nil || rule != ruleStart+m.String()+ruleEnd {
+			return nil
 		}
+		s["policy"] = rest
 		return m
 	}
 	var marks []*mark
