@@ -148,30 +148,30 @@ func (b *OpenBao) config(ctx context.Context, c *OpenBaoConfig) (openbao.Config,
 	case c.token != nil:
 		cfg.Auth.Token, err = b.secrets.credential(ctx, c.token)
 	case c.appRole != nil:
-		cfg.Auth.AppRole = &openbao.AppRole{Mount: c.appRole.AuthPath, RoleID: c.appRole.RoleID}
-		cfg.Auth.AppRole.SecretID, err = b.secrets.credential(ctx, c.secretID)
+		login := map[string]string{"role_id": c.appRole.RoleID}
+		login["secret_id"], err = b.secrets.credential(ctx, c.secretID)
+		cfg.Auth = openbao.Auth{Mount: c.appRole.AuthPath, Login: func(context.Context) (map[string]string, error) { return login, nil }}
 	case c.kubernetes != nil:
-		cfg.Auth.Kubernetes = &openbao.Kubernetes{Mount: c.kubernetes.AuthPath, Role: c.kubernetes.Role, JWT: b.requestToken(c)}
+		cfg.Auth = openbao.Auth{Mount: c.kubernetes.AuthPath, Login: b.kubernetesLogin(c)}
 	}
 	return cfg, err
 }
 
-// requestToken returns a function that requests a token for the ServiceAccount of the provider
+// kubernetesLogin returns a function that requests a token for the ServiceAccount of the provider
 // config. The provider never sends its own token, because users choose the address.
-func (b *OpenBao) requestToken(c *OpenBaoConfig) func(context.Context) (string, error) {
+func (b *OpenBao) kubernetesLogin(c *OpenBaoConfig) func(context.Context) (map[string]string, error) {
 	audiences := c.kubernetes.Audiences
 	if len(audiences) == 0 {
 		// Without an audience, the token would be valid for the API server, and OpenBao could use
 		// it there.
 		audiences = []string{v1alpha1.DefaultAudience}
 	}
-	return func(ctx context.Context) (string, error) {
-		seconds := int64(tokenSeconds)
-		tr := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{Audiences: audiences, ExpirationSeconds: &seconds}}
+	return func(ctx context.Context) (map[string]string, error) {
+		tr := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{Audiences: audiences, ExpirationSeconds: ptr.To[int64](tokenSeconds)}}
 		sa := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.serviceAccount.Namespace, Name: c.serviceAccount.Name}}
 		if err := b.kube.SubResource("token").Create(ctx, sa, tr); err != nil {
-			return "", fmt.Errorf("cannot request a token of ServiceAccount %q: %w", c.serviceAccount, err)
+			return nil, fmt.Errorf("cannot request a token of ServiceAccount %q: %w", c.serviceAccount, err)
 		}
-		return tr.Status.Token, nil
+		return map[string]string{"role": c.kubernetes.Role, "jwt": tr.Status.Token}, nil
 	}
 }

@@ -82,8 +82,9 @@ func TestOpenBaoSecrets(t *testing.T) {
 			b := NewOpenBao(a, NewSecrets(a, a), nil)
 			b.Adjust = func(c *openbao.Config) {
 				got = want{token: c.Auth.Token, ca: string(c.CABundle)}
-				if r := c.Auth.AppRole; r != nil {
-					got.secretID = r.SecretID
+				if c.Auth.Login != nil {
+					login, _ := c.Auth.Login(t.Context())
+					got.secretID = login["secret_id"]
 				}
 				c.CABundle = nil
 			}
@@ -145,21 +146,21 @@ func TestServiceAccountToken(t *testing.T) {
 					return fail
 				},
 			})
-			var jwt func(context.Context) (string, error)
+			var login func(context.Context) (map[string]string, error)
 			b := NewOpenBao(kube, NewSecrets(a, a), nil)
-			b.Adjust = func(c *openbao.Config) { jwt = c.Auth.Kubernetes.JWT }
+			b.Adjust = func(c *openbao.Config) { login = c.Auth.Login }
 			if _, _, err := b.Connect(t.Context(), baoSecret(tc.kind, "default")); err != nil {
 				t.Fatal(err)
 			}
 			if asked != "" {
 				t.Errorf("\n%s\na token was requested before the login", tc.reason)
 			}
-			got, err := jwt(t.Context())
-			if err != nil || got != "jwt" || asked != tc.want {
+			got, err := login(t.Context())
+			if err != nil || got["jwt"] != "jwt" || got["role"] != "role" || asked != tc.want {
 				t.Errorf("\n%s\nwant a token for %s, got one for %s and error %v", tc.reason, tc.want, asked, err)
 			}
 			fail = errBoom
-			if _, err := jwt(t.Context()); err == nil || !strings.Contains(err.Error(), tc.want) {
+			if _, err := login(t.Context()); err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("\n%s\nwant an error that names %s, got %v", tc.reason, tc.want, err)
 			}
 		})

@@ -11,13 +11,7 @@ import (
 	"strings"
 )
 
-// Types of auth methods in OpenBao.
-const (
-	methodKubernetes = "kubernetes"
-	methodAppRole    = "approle"
-)
-
-// A Kind is a kind of Object. Its value is its name in errors and metrics.
+// A Kind is a kind of Object. Its value is its name in errors.
 type Kind string
 
 // The kinds of objects.
@@ -28,7 +22,7 @@ const (
 )
 
 // authMethods has the type of the auth method for each kind of role.
-var authMethods = map[Kind]string{KindKubernetesRole: methodKubernetes, KindAppRole: methodAppRole}
+var authMethods = map[Kind]string{KindKubernetesRole: "kubernetes", KindAppRole: "approle"}
 
 // An Object is an ACL policy or a role of an auth method. The client reads, writes and deletes all
 // kinds in the same way. They contain no secrets, so errors can quote the server.
@@ -93,23 +87,21 @@ func (c *Client) ReadObject(ctx context.Context, o Object) (Settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	var resp struct {
-		Data Settings `json:"data"`
-	}
-	err = c.do(ctx, r, &resp)
-	empty := len(resp.Data) == 0 || (o.Kind == KindPolicy && resp.Data["policy"] == nil)
+	var s Settings
+	err = c.do(ctx, r, &s)
+	empty := len(s) == 0 || (o.Kind == KindPolicy && s["policy"] == nil)
 	if err == nil && empty {
 		return nil, r.error(ReasonUnreachable, "the response has no "+string(o.Kind))
 	}
 	if err == nil && o.Kind == KindAppRole {
 		// The role ID has its own endpoint. Decoding into the same map adds it to the settings.
 		r.path += "/role-id"
-		err = c.do(ctx, r, &resp)
+		err = c.do(ctx, r, &s)
 	}
 	if o.Kind != KindPolicy {
 		err = c.verifyNotFound(ctx, o.engine(), o.Path(), err)
 	}
-	return resp.Data, err
+	return s, err
 }
 
 // WriteObject creates an object, or changes the given settings. There is no check-and-set.
@@ -117,9 +109,6 @@ func (c *Client) WriteObject(ctx context.Context, o Object, s Settings) error {
 	r, err := c.objectRequest(ctx, o, request{operation: "write", method: http.MethodPost, capability: "create and update"})
 	if err != nil {
 		return err
-	}
-	if err := validatePolicyText(s.Text("policy")); err != nil && o.Kind == KindPolicy {
-		return r.rejected(err)
 	}
 	// Send CIDR blocks in their canonical form. The server stores others, such as 2001:db8:0::/48,
 	// in a form that matches no address.
@@ -154,7 +143,7 @@ func (c *Client) objectRequest(ctx context.Context, o Object, r request) (reques
 	if o.Kind == KindPolicy {
 		return r, r.rejected(validatePolicyName(o.Name))
 	}
-	if err := cmp.Or(validateMount(o.Mount), validateRoleName(o.Name)); err != nil {
+	if err := cmp.Or(validateSegments("mount", o.Mount), validateRoleName(o.Name)); err != nil {
 		return r, r.rejected(err)
 	}
 	return r, c.requireMount(ctx, o.engine(), o.Path())

@@ -288,8 +288,6 @@ func TestAccessRejected(t *testing.T) {
 	}{
 		"invalid policy":      {text("path nope"), "failed to parse policy"},
 		"invalid capability":  {text(`path "x" { capabilities = ["fly"] }`), `invalid capability "fly"`},
-		"empty policy":        {text(" \n"), "must not be empty"},
-		"base64 policy":       {text("IyBub3RoaW5n"), "base64"},
 		"no ServiceAccounts":  {kubernetes("bound_service_account_names", nil), "can not be empty"},
 		"invalid token type":  {kubernetes("token_type", "golden"), "token_type"},
 		"periodic batch type": {kubernetes("token_type", "batch"), "periodic"},

@@ -2,7 +2,6 @@ package openbao
 
 import (
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,27 +13,8 @@ import (
 // maxDetail is the maximum length of the server's message in an error, in bytes.
 const maxDetail = 256
 
-// Parts of error messages, which distinguish errors with the same HTTP status. They are compared in
-// lower case, because versions of the server capitalise them differently.
+// HTTP statuses of nodes that are not active. DR is a disaster recovery secondary.
 const (
-	textNoRoute    = "no handler for route"
-	textNoPath     = "unsupported path"
-	textCAS        = "check-and-set parameter did not match"
-	textMetaCAS    = "metadata check-and-set parameter does not match"
-	textMetaGone   = "metadata_cas must be 0"
-	textSealed     = "sealed"
-	textNoInit     = "not initialized"
-	textNoInitYet  = "not yet initialized"
-	textNotActive  = "not active"
-	textNoActive   = "no active"
-	textUpgrading  = "upgrading from non-versioned"
-	textSecretID   = "invalid secret id"
-	textRole       = "invalid role"
-	textRoleID     = "role_id already in use"
-	textConstraint = "at least one constraint"
-	textCIDR       = "failed to validate cidr"
-
-	// HTTP statuses of nodes that are not active. DR is a disaster recovery secondary.
 	statusDR      = 472
 	statusReplica = 473
 )
@@ -45,7 +25,15 @@ type errorBody struct {
 	Data   json.RawMessage `json:"data"`
 }
 
+// hasVersion reports whether the body has the metadata of a version. The server sends it instead of
+// data that was deleted or destroyed.
+func (b errorBody) hasVersion() bool {
+	var data struct{ Metadata struct{ Version int } }
+	return json.Unmarshal(b.Data, &data) == nil && data.Metadata.Version > 0
+}
+
 // mentions reports whether the server's messages contain one of the lower-case texts.
+// Versions of the server capitalise them differently.
 func (b errorBody) mentions(texts ...string) bool {
 	messages := strings.ToLower(strings.Join(b.Errors, "\n"))
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(messages, text) })
@@ -59,7 +47,7 @@ func (r request) classify(resp *response) *Error {
 	var e *Error
 	switch {
 	case resp.status == http.StatusTemporaryRedirect || resp.status == statusDR || resp.status == statusReplica:
-		e = r.error(ReasonStandby, "the node is not the active one")
+		e = r.error(ReasonUnreachable, "the node is not the active one")
 	case fromOpenBao:
 		e = r.classifyBody(resp.status, body)
 	default:
@@ -72,29 +60,30 @@ func (r request) classify(resp *response) *Error {
 // classifyBody converts an error that OpenBao has sent. The first matching case wins. A case quotes
 // the server's message unless its own detail already states the cause.
 func (r request) classifyBody(status int, body errorBody) *Error {
-	sealed := status == http.StatusServiceUnavailable && body.mentions(textSealed)
-	uninitialised := status != http.StatusForbidden && body.mentions(textNoInit, textNoInitYet)
+	sealed := status == http.StatusServiceUnavailable && body.mentions("sealed")
+	uninitialised := status != http.StatusForbidden && body.mentions("not initialized", "not yet initialized")
+	casMismatch := body.mentions("check-and-set parameter did not match", "metadata check-and-set parameter does not match", "metadata_cas must be 0")
 	switch {
 	case sealed || uninitialised:
 		return r.error(ReasonSealed, "the server is sealed or not initialised")
-	case status >= 500 && body.mentions(textNotActive, textNoActive):
-		return r.error(ReasonStandby, "the node is not the active one")
-	case status == http.StatusNotFound && body.mentions(textNoRoute, textNoPath):
+	case status >= 500 && body.mentions("not active", "no active"):
+		return r.error(ReasonUnreachable, "the node is not the active one")
+	case status == http.StatusNotFound && body.mentions("no handler for route", "unsupported path"):
 		return r.quote(body, r.error(ReasonMountNotFound, ""))
+	case status == http.StatusNotFound && body.hasVersion():
+		return r.error(ReasonDeleted, "the version was deleted or destroyed")
 	case status == http.StatusNotFound:
-		e := r.error(ReasonNotFound, "")
-		e.markIfDeleted(body.Data)
-		return r.quote(body, e)
+		return r.quote(body, r.error(ReasonNotFound, ""))
 	case status == http.StatusForbidden, status == http.StatusUnauthorized:
 		return r.quote(body, r.error(ReasonPermissionDenied, ""))
-	case status == http.StatusBadRequest && body.mentions(textCAS, textMetaCAS, textMetaGone):
+	case status == http.StatusBadRequest && casMismatch:
 		return r.error(ReasonCASMismatch, "the KV secret was changed since it was read")
-	case status == http.StatusBadRequest && body.mentions(textUpgrading):
+	case status == http.StatusBadRequest && body.mentions("upgrading from non-versioned"):
 		return r.error(ReasonUnreachable, "the engine is being upgraded")
-	case r.operation == opLogin && (status == http.StatusBadRequest || body.mentions(textSecretID, textRole)):
+	case r.operation == opLogin && (status == http.StatusBadRequest || body.mentions("invalid secret id", "invalid role")):
 		// Some versions use the status of an internal error for a wrong secret ID.
 		return r.error(ReasonPermissionDenied, "the login failed")
-	case r.operation == opWriteAppRole && body.mentions(textRoleID, textConstraint, textCIDR):
+	case r.operation == opWriteAppRole && body.mentions("role_id already in use", "at least one constraint", "failed to validate cidr"):
 		// The server uses the status of an internal error for these invalid settings.
 		return r.quote(body, r.error(ReasonRejected, ""))
 	case status == http.StatusTooManyRequests, status == http.StatusPreconditionFailed, status >= 500:
@@ -111,25 +100,6 @@ func (r request) quote(body errorBody, e *Error) *Error {
 		e.detail = strings.TrimPrefix(e.detail+": "+text, ": ")
 	}
 	return e
-}
-
-// markIfDeleted sets the reason to ReasonDeleted if the response has the metadata of a version that
-// was deleted or destroyed.
-func (e *Error) markIfDeleted(data json.RawMessage) {
-	var d struct {
-		Metadata struct {
-			Version   int  `json:"version"`
-			Destroyed bool `json:"destroyed"`
-		} `json:"metadata"`
-	}
-	if json.Unmarshal(data, &d) != nil || d.Metadata.Version == 0 {
-		return
-	}
-	e.Reason, e.Version = ReasonDeleted, d.Metadata.Version
-	e.detail = fmt.Sprintf("version %d was deleted", e.Version)
-	if d.Metadata.Destroyed {
-		e.detail = fmt.Sprintf("version %d was destroyed", e.Version)
-	}
 }
 
 // printable converts a message to one line with a maximum length.

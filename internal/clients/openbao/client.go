@@ -6,7 +6,6 @@
 package openbao
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,20 +18,12 @@ import (
 )
 
 const (
-	defaultTimeout = 10 * time.Second
+	requestTimeout = 10 * time.Second
 	// maxResponse is the maximum size of a response in bytes. KV secrets are much smaller.
 	maxResponse = 4 << 20
 	// userAgent identifies the provider in the audit log of the server.
 	userAgent = "provider-terdut"
 )
-
-// A Call is a request that was sent.
-type Call struct {
-	// Operation is one of a fixed set, for example "read data" or "log in".
-	Operation string
-	// Status of the response, or 0 if there was none.
-	Status int
-}
 
 // Config configures a Client.
 type Config struct {
@@ -45,22 +36,16 @@ type Config struct {
 	CABundle []byte
 	Auth     Auth
 
-	// Timeout of a request. Default: 10 s.
-	Timeout time.Duration
-	// WrapTransport wraps the HTTP transport.
+	// WrapTransport, if set, wraps the HTTP transport.
 	WrapTransport func(http.RoundTripper) http.RoundTripper
-	// OnCall is called after each request. It must be safe for concurrent use.
-	OnCall func(Call)
 }
 
 // A Client of a server. It is safe for concurrent use, and all users share its token.
 type Client struct {
-	api      *api.Client
-	http     *http.Client
-	auth     Auth
-	timeout  time.Duration
-	onCall   func(Call)
-	caBundle string
+	api       *api.Client
+	transport *http.Transport
+	auth      Auth
+	caBundle  string
 
 	session session
 
@@ -94,11 +79,11 @@ func New(c Config) (*Client, error) {
 			return nil, errors.New("CA bundle has no PEM certificate")
 		}
 	}
-	transport := cfg.HttpClient.Transport
-	if c.WrapTransport != nil {
-		transport = c.WrapTransport(transport)
-	}
+	transport := cfg.HttpClient.Transport.(*http.Transport)
 	cfg.HttpClient.Transport = limitedTransport{transport}
+	if c.WrapTransport != nil {
+		cfg.HttpClient.Transport = c.WrapTransport(cfg.HttpClient.Transport)
+	}
 
 	ac, err := api.NewClient(cfg)
 	if err != nil {
@@ -110,13 +95,11 @@ func New(c Config) (*Client, error) {
 	}
 
 	return &Client{
-		api:      ac,
-		http:     cfg.HttpClient,
-		auth:     c.Auth,
-		timeout:  cmp.Or(c.Timeout, defaultTimeout),
-		onCall:   c.OnCall,
-		caBundle: string(c.CABundle),
-		session:  session{lock: make(chan struct{}, 1)},
+		api:       ac,
+		transport: transport,
+		auth:      c.Auth,
+		caBundle:  string(c.CABundle),
+		session:   session{lock: make(chan struct{}, 1)},
 	}, nil
 }
 
@@ -130,61 +113,27 @@ func isBaseURL(u *url.URL) bool {
 // CABundle returns the PEM certificates from the Config.
 func (c *Client) CABundle() string { return c.caBundle }
 
-// Auth is the credential of a client. Exactly one field is set.
+// Auth is the credential of a client: either a token, or a login with an auth method.
 type Auth struct {
-	// Token is a token that is renewed if possible, but never replaced.
+	// Token is renewed if possible, but never replaced.
 	Token string
-	// AppRole logs in with a role ID and a secret ID.
-	AppRole *AppRole
-	// Kubernetes logs in with the token of a ServiceAccount.
-	Kubernetes *Kubernetes
-}
 
-// AppRole is a credential for the AppRole auth method.
-type AppRole struct {
-	// Mount path of the auth method, without auth/. Default: approle.
-	Mount    string
-	RoleID   string
-	SecretID string
-}
-
-// Kubernetes is a credential for the Kubernetes auth method.
-type Kubernetes struct {
-	// Mount path of the auth method, without auth/. Default: kubernetes.
+	// Mount is the path of the auth method, without auth/.
 	Mount string
-	Role  string
-	// JWT returns a token of the ServiceAccount. It is called for each login, because these tokens
-	// expire.
-	JWT func(context.Context) (string, error)
+	// Login returns the parameters of a login, such as role_id and secret_id. It is called for each
+	// login, because some credentials expire.
+	Login func(context.Context) (map[string]string, error)
 }
 
 // Format keeps the credential out of logs.
 func (Auth) Format(s fmt.State, _ rune) { _, _ = s.Write([]byte("(credentials)")) }
 
 func (a Auth) validate() error {
-	methods := 0
-	for _, set := range []bool{a.Token != "", a.AppRole != nil, a.Kubernetes != nil} {
-		if set {
-			methods++
-		}
-	}
 	switch {
-	case methods != 1:
-		return errors.New("authentication must be exactly one of a token, AppRole and Kubernetes")
-	case a.AppRole != nil && (a.AppRole.RoleID == "" || a.AppRole.SecretID == ""):
-		return errors.New("AppRole authentication needs a role id and a secret id")
-	case a.Kubernetes != nil && (a.Kubernetes.Role == "" || a.Kubernetes.JWT == nil):
-		return errors.New("Kubernetes authentication needs a role and a token")
-	case a.Token != "":
+	case a.Token != "" && a.Login == nil:
 		return nil
+	case a.Token == "" && a.Login != nil:
+		return validateSegments("mount", a.Mount)
 	}
-	return validateMount(a.mount())
-}
-
-// mount returns the mount path of the auth method. A token has none.
-func (a Auth) mount() string {
-	if a.AppRole != nil {
-		return cmp.Or(a.AppRole.Mount, methodAppRole)
-	}
-	return cmp.Or(a.Kubernetes.Mount, methodKubernetes)
+	return errors.New("authentication needs either a token or a login")
 }

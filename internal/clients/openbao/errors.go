@@ -27,12 +27,10 @@ const (
 	ReasonPermissionDenied Reason = "PermissionDenied"
 	// ReasonSealed means that the server is sealed or not initialised.
 	ReasonSealed Reason = "Sealed"
-	// ReasonStandby means that a standby node did not forward the request.
-	ReasonStandby Reason = "Standby"
 	// ReasonCASMismatch means that the KV secret was changed since it was read. Nothing was written.
 	ReasonCASMismatch Reason = "CASMismatch"
-	// ReasonUnreachable means that there was no valid response, or that the server is not
-	// available. A write may have succeeded.
+	// ReasonUnreachable means that there was no valid response, or that the server or its
+	// active node is not available. A write may have succeeded.
 	ReasonUnreachable Reason = "Unreachable"
 	// ReasonRejected means that the request is invalid. The status is 0 if it was not sent.
 	ReasonRejected Reason = "Rejected"
@@ -41,16 +39,12 @@ const (
 // An Error of a call. It has no secrets.
 type Error struct {
 	Reason Reason
-	// Operation that failed, for example "read data".
+	// Operation that failed, for example "log in".
 	Operation string
-	// Mount and Path of the KV secret.
-	Mount, Path string
 	// Capability that a policy must grant on APIPath, for ReasonPermissionDenied.
 	Capability, APIPath string
 	// Status of the response, or 0 if there was none.
 	Status int
-	// Version that was deleted or destroyed, for ReasonDeleted.
-	Version int
 
 	object string
 	detail string
@@ -60,10 +54,7 @@ type Error struct {
 // Error implements error.
 func (e *Error) Error() string {
 	s := "cannot " + e.Operation
-	switch {
-	case e.Path != "":
-		s += fmt.Sprintf(" of %q", e.Mount+"/"+e.Path)
-	case e.object != "":
+	if e.object != "" {
 		s += fmt.Sprintf(" %q", e.object)
 	}
 	if e.Reason == ReasonPermissionDenied && e.Capability != "" {
@@ -119,8 +110,6 @@ func (r request) error(reason Reason, detail string) *Error {
 	return &Error{
 		Reason:     reason,
 		Operation:  r.operation,
-		Mount:      r.mount,
-		Path:       r.kvPath,
 		object:     r.object,
 		Capability: r.capability,
 		APIPath:    r.path,

@@ -1,7 +1,6 @@
 package openbao
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -35,80 +34,59 @@ func (d *Data) Text(key string) (string, bool) {
 
 // Text converts a string to a value.
 func Text(s string) json.RawMessage {
-	b, err := encode(s)
-	if err != nil {
-		panic(err) // Every string can be encoded.
-	}
+	b, _ := json.Marshal(s) // Every string can be encoded.
 	return b
 }
 
 // ReadData returns a version of a KV secret. Version 0 is the current version. IsNotFound reports
 // whether the version does not exist, and IsDeleted whether it was deleted or destroyed.
 func (c *Client) ReadData(ctx context.Context, mount, path string, version int) (*Data, error) {
-	r := request{operation: opReadData, method: http.MethodGet, capability: "read"}.forKV(mount, "data", path)
+	r := request{operation: "read data of", method: http.MethodGet, capability: "read"}.forKV(mount, "data", path)
 	if version > 0 {
 		r.params = url.Values{"version": {strconv.Itoa(version)}}
 	}
 	var resp struct {
-		Data struct {
-			Data     map[string]json.RawMessage `json:"data"`
-			Metadata struct {
-				Version        int               `json:"version"`
-				CustomMetadata map[string]string `json:"custom_metadata"`
-			} `json:"metadata"`
-		} `json:"data"`
+		Data     map[string]json.RawMessage `json:"data"`
+		Metadata struct {
+			Version        int               `json:"version"`
+			CustomMetadata map[string]string `json:"custom_metadata"`
+		} `json:"metadata"`
 	}
 	if err := c.doKV(ctx, r, &resp); err != nil {
 		return nil, err
 	}
-	m := resp.Data.Metadata
+	m := resp.Metadata
 	if m.Version == 0 {
 		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
-	return &Data{Values: resp.Data.Data, Version: m.Version, CustomMetadata: m.CustomMetadata}, nil
+	return &Data{Values: resp.Data, Version: m.Version, CustomMetadata: m.CustomMetadata}, nil
 }
 
 // WriteData writes and returns a new version with these values only. It is a check-and-set: if the
 // current version is not cas, the error has ReasonCASMismatch. A deleted or destroyed version is also
 // a current version. For a KV secret without versions, cas is 0.
 func (c *Client) WriteData(ctx context.Context, mount, path string, data map[string]json.RawMessage, cas int) (int, error) {
-	r := request{operation: opWriteData, method: http.MethodPost, capability: "update", confidential: true}.forKV(mount, "data", path)
+	r := request{operation: "write data of", method: http.MethodPost, capability: "update", confidential: true}.forKV(mount, "data", path)
 	if cas == 0 {
 		r.capability = "create and update" // A KV secret with metadata but without versions needs update.
 	}
-	if data == nil {
-		data = map[string]json.RawMessage{}
-	}
 	r.body = map[string]any{"options": map[string]int{"cas": cas}, "data": data}
 	var resp struct {
-		Data struct {
-			Version int `json:"version"`
-		} `json:"data"`
+		Version int `json:"version"`
 	}
 	if err := c.doKV(ctx, r, &resp); err != nil {
 		return 0, err
 	}
-	if resp.Data.Version == 0 {
+	if resp.Version == 0 {
 		return 0, r.error(ReasonUnreachable, "the response has no version")
 	}
-	return resp.Data.Version, nil
-}
-
-// encode returns v as JSON. Unlike json.Marshal, it does not escape the characters of HTML in raw
-// values.
-func encode(v any) ([]byte, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return nil, err
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), nil
+	return resp.Version, nil
 }
 
 // forKV sets the path of a request to an endpoint of a KV secret: "data" or "metadata".
 func (r request) forKV(mount, endpoint, path string) request {
-	r.path, r.mount, r.kvPath = mount+"/"+endpoint+"/"+path, mount, path
+	r.path = mount + "/" + endpoint + "/" + path
+	r.mount, r.kvPath, r.object = mount, path, mount+"/"+path
 	return r
 }
 

@@ -2,12 +2,10 @@ package openbao_test
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -57,7 +55,7 @@ func TestVersionStates(t *testing.T) {
 		}
 	}
 
-	state := func(what string, live, destroyed bool) {
+	state := func(what string, live bool) {
 		t.Helper()
 		m, err := c.ReadMetadata(ctx, server.Mount, path)
 		if err != nil {
@@ -67,16 +65,12 @@ func TestVersionStates(t *testing.T) {
 			t.Errorf("%s: custom metadata: -want, +got:\n%s", what, diff)
 		}
 		v, ok := m.Current()
-		if !ok || m.CurrentVersion != 2 || v.Live(time.Now()) != live || v.Destroyed != destroyed || v.Created.IsZero() || m.Created.IsZero() {
-			t.Errorf("%s: current version is %d, live %t, destroyed %t", what, m.CurrentVersion, v.Live(time.Now()), v.Destroyed)
+		if !ok || m.CurrentVersion != 2 || v.Created.IsZero() || m.Created.IsZero() {
+			t.Errorf("%s: current version is %d, created at %s", what, m.CurrentVersion, v.Created)
 		}
 		_, err = c.ReadData(ctx, server.Mount, path, 0)
 		if openbao.IsDeleted(err) == live || openbao.IsNotFound(err) || (err == nil) != live {
 			t.Errorf("%s: ReadData(...): %v", what, err)
-		}
-		var e *openbao.Error
-		if errors.As(err, &e) && e.Version != 2 {
-			t.Errorf("%s: the error has version %d, want 2", what, e.Version)
 		}
 		if d, err := c.ReadData(ctx, server.Mount, path, 1); err != nil || d.Version != 1 {
 			t.Errorf("%s: ReadData(..., 1): %v", what, err)
@@ -85,13 +79,13 @@ func TestVersionStates(t *testing.T) {
 			t.Errorf("%s: ReadData(..., 7): %v", what, err)
 		}
 	}
-	state("live", true, false)
+	state("live", true)
 	versions(t, "delete", path, 2)
-	state("deleted", false, false)
+	state("deleted", false)
 	versions(t, "undelete", path, 2)
-	state("undeleted", true, false)
+	state("undeleted", true)
 	versions(t, "destroy", path, 2)
-	state("destroyed", false, true)
+	state("destroyed", false)
 
 	for range 2 {
 		if err := c.DeleteMetadata(ctx, server.Mount, path); err != nil {
@@ -106,19 +100,14 @@ func TestVersionStates(t *testing.T) {
 	}
 }
 
-// TestDeleteLater verifies that a version with a deletion time in the future is live.
+// TestDeleteLater verifies that a version with a deletion time in the future can be read.
 func TestDeleteLater(t *testing.T) {
 	c := rootClient(t)
 	path := t.Name()
 	admin(t, http.MethodPost, server.Mount+"/metadata/"+path, map[string]any{"delete_version_after": "1h"})
 	put(t, server.Mount, path, "v")
-	m, err := c.ReadMetadata(t.Context(), server.Mount, path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	v, _ := m.Current()
-	if v.Deleted.IsZero() || !v.Live(time.Now()) || v.Live(time.Now().Add(2*time.Hour)) {
-		t.Errorf("the version must be live until its deletion time")
+	if _, err := c.ReadData(t.Context(), server.Mount, path, 1); err != nil {
+		t.Errorf("ReadData(...): %v", err)
 	}
 }
 
@@ -163,7 +152,7 @@ func TestForeignKeys(t *testing.T) {
 }
 
 // TestCustomMetadata verifies that custom metadata is replaced, and that invalid metadata is
-// rejected before it is sent.
+// rejected.
 func TestCustomMetadata(t *testing.T) {
 	c := rootClient(t)
 	ctx := t.Context()
@@ -175,7 +164,7 @@ func TestCustomMetadata(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.CustomMetadata["owner"] = "us"
-	five := 5
+	five := int32(5)
 	if err := c.WriteMetadata(ctx, server.Mount, path,
 		openbao.MetadataWrite{CustomMetadata: m.CustomMetadata, MetadataVersion: m.MetadataVersion, MaxVersions: &five}); err != nil {
 		t.Fatal(err)
@@ -202,7 +191,7 @@ func TestCustomMetadata(t *testing.T) {
 	}
 	for name, bad := range map[string]map[string]string{
 		"ManyKeys": many, "EmptyKey": {"": "v"}, "EmptyValue": {"k": ""}, "LongKey": {long(129): "v"}, "LongValue": {"k": long(513)},
-		"Unprintable": {"k": "a\nb"}, "InvalidUTF8": {"k": "\xff"},
+		"Unprintable": {"k": "a\nb"},
 	} {
 		if err := c.WriteMetadata(ctx, server.Mount, path, openbao.MetadataWrite{CustomMetadata: bad}); openbao.ReasonOf(err) != openbao.ReasonRejected {
 			t.Errorf("%s: WriteMetadata(...): want a rejection, got: %v", name, err)

@@ -3,7 +3,9 @@ package openbao_test
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -51,10 +53,27 @@ type calls struct {
 	n  map[string]int
 }
 
-func (c *calls) add(call openbao.Call) {
+// add counts a request. Operations that no test asks for are counted by method and path.
+func (c *calls) add(r *http.Request) {
+	operation := r.Method + " " + r.URL.Path
+	for name, pattern := range operations {
+		if pattern.MatchString(operation) {
+			operation = name
+			break
+		}
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.n[call.Operation]++
+	c.n[operation]++
+}
+
+var operations = map[string]*regexp.Regexp{
+	"log in":        regexp.MustCompile(`/auth/.*/login$`),
+	"renew token":   regexp.MustCompile(`/auth/token/renew-self$`),
+	"revoke token":  regexp.MustCompile(`/auth/token/revoke-self$`),
+	"look up token": regexp.MustCompile(`/auth/token/lookup-self$`),
+	"read data":     regexp.MustCompile(`^GET .*/data/`),
+	"write data":    regexp.MustCompile(`^POST .*/data/`),
 }
 
 func (c *calls) of(operation string) int {
@@ -67,15 +86,32 @@ func (c *calls) of(operation string) int {
 func newClient(t *testing.T, auth openbao.Auth, mods ...func(*openbao.Config)) (*openbao.Client, *calls) {
 	t.Helper()
 	n := &calls{n: map[string]int{}}
-	cfg := openbao.Config{Address: bao.Address, Auth: auth, OnCall: n.add}
+	cfg := openbao.Config{Address: bao.Address, Auth: auth}
 	for _, m := range mods {
 		m(&cfg)
+	}
+	wrap := cfg.WrapTransport
+	cfg.WrapTransport = func(next http.RoundTripper) http.RoundTripper {
+		if wrap != nil {
+			next = wrap(next)
+		}
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			n.add(r)
+			return next.RoundTrip(r)
+		})
 	}
 	c, err := openbao.New(cfg)
 	if err != nil {
 		t.Fatalf("New(...): %v", err)
 	}
 	return c, n
+}
+
+// appRoleLogin returns a credential for the AppRole auth method at a mount path.
+func appRoleLogin(mount, roleID, secretID string) openbao.Auth {
+	return openbao.Auth{Mount: mount, Login: func(context.Context) (map[string]string, error) {
+		return map[string]string{"role_id": roleID, "secret_id": secretID}, nil
+	}}
 }
 
 func rootClient(t *testing.T) *openbao.Client {

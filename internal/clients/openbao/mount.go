@@ -58,19 +58,17 @@ func (c *Client) requireMount(ctx context.Context, e engine, probePath string) e
 
 // checkMount reads the type of the mount. Every token with capabilities below the mount can do that.
 func (c *Client) checkMount(ctx context.Context, e engine, probePath string) error {
-	r := request{operation: opMount, method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
-	var resp struct {
-		Data struct {
-			Type    string            `json:"type"`
-			Path    string            `json:"path"`
-			Options map[string]string `json:"options"`
-		} `json:"data"`
+	r := request{operation: "look up mount", method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
+	var mount struct {
+		Type    string            `json:"type"`
+		Path    string            `json:"path"`
+		Options map[string]string `json:"options"`
 	}
-	err := c.do(ctx, r, &resp)
+	err := c.do(ctx, r, &mount)
 	if IsPermissionDenied(err) {
 		// The server also denies this if the mount does not exist. A request below the mount tells
 		// the difference.
-		probeErr := c.do(ctx, request{operation: opMount, method: http.MethodGet, path: probePath}, nil)
+		probeErr := c.do(ctx, request{operation: "look up mount", method: http.MethodGet, path: probePath}, nil)
 		if IsMountNotFound(probeErr) {
 			err = probeErr
 		}
@@ -82,8 +80,8 @@ func (c *Client) checkMount(ctx context.Context, e engine, probePath string) err
 		}
 		return err
 	}
-	versionMatches := e.version == "" || resp.Data.Options["version"] == e.version
-	if resp.Data.Type != e.kind || !versionMatches || !e.hasPath(resp.Data.Path) {
+	versionMatches := e.version == "" || mount.Options["version"] == e.version
+	if mount.Type != e.kind || !versionMatches || !e.hasPath(mount.Path) {
 		c.verifiedMounts.Delete(e)
 		return r.error(ReasonMountNotFound, e.notMountedMessage())
 	}

@@ -39,6 +39,7 @@ func TestWrongMount(t *testing.T) {
 		"no mount and no permission":      {limited, "nowhere", "x", openbao.ReasonPermissionDenied},
 		"version 1":                       {bao.RootToken, "version1", "x", openbao.ReasonMountNotFound},
 		"a part of the path in the mount": {bao.RootToken, "kv/data", "spelled", openbao.ReasonMountNotFound},
+		"a folder in the mount":           {bao.RootToken, "kv/team", "x", openbao.ReasonMountNotFound},
 		"a mount that every server has":   {bao.RootToken, "cubbyhole", "x", openbao.ReasonRejected},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -133,7 +134,7 @@ func TestSealed(t *testing.T) {
 		t.Fatal(err)
 	}
 	seal(t)
-	login, _ := newClient(t, openbao.Auth{AppRole: &openbao.AppRole{RoleID: "r", SecretID: "s"}})
+	login, _ := newClient(t, appRoleLogin("approle", "r", "s"))
 	for name, c := range map[string]*openbao.Client{"used client": used, "new client": rootClient(t), "login": login} {
 		wantReason(t, kvCalls(ctx, c, server.Mount, "x"), openbao.ReasonSealed, name)
 		h, err := c.Health(ctx)

@@ -1,8 +1,6 @@
 package openbao
 
 import (
-	"encoding/base64"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -25,46 +23,32 @@ var (
 
 // validatePath validates the path of a KV secret in the key-value engine at the mount path.
 func validatePath(mount, path string) error {
-	if err := validateMount(mount); err != nil {
+	if err := validateSegments("mount", mount); err != nil {
 		return err
 	}
 	if first, _, _ := strings.Cut(mount, "/"); slices.Contains(builtInMounts, first) {
 		return fmt.Errorf("mount %q is built into the server", mount)
 	}
-	if err := validateSegments(path); err != nil {
-		return fmt.Errorf("path %q %w", path, err)
-	}
-	return nil
+	return validateSegments("path", path)
 }
 
-func validateMount(mount string) error {
-	if err := validateSegments(mount); err != nil {
-		return fmt.Errorf("mount %q %w", mount, err)
-	}
-	return nil
-}
-
-// validateSegments validates the segments of a path. The caller prefixes the error with what it has
-// validated.
-func validateSegments(p string) error {
+// validateSegments validates the segments of a path. The error starts with what the path is.
+func validateSegments(what, p string) error {
 	if p == "" {
-		return errors.New("must not be empty")
+		return fmt.Errorf("%s must not be empty", what)
 	}
 	if !utf8.ValidString(p) || strings.ContainsFunc(p, func(r rune) bool { return !unicode.IsPrint(r) }) {
-		return errors.New("must have printable characters only")
+		return fmt.Errorf("%s %q must have printable characters only", what, p)
 	}
 	for s := range strings.SplitSeq(p, "/") {
 		if s == "" || s == "." || s == ".." {
-			return errors.New("must not have empty, . or .. segments, nor a leading or trailing slash")
+			return fmt.Errorf("%s %q must not have empty, . or .. segments, nor a leading or trailing slash", what, p)
 		}
 	}
 	return nil
 }
 
 func validatePolicyName(name string) error {
-	if err := validateSegments(name); err != nil {
-		return fmt.Errorf("policy name %q %w", name, err)
-	}
 	switch {
 	case strings.ContainsAny(name, "/,") || strings.Contains(name, ".."):
 		return fmt.Errorf("policy name %q must not have slashes, commas or two consecutive dots", name)
@@ -75,18 +59,7 @@ func validatePolicyName(name string) error {
 	case slices.Contains(builtInPolicies, name):
 		return fmt.Errorf("policy %q is built into the server", name)
 	}
-	return nil
-}
-
-// validatePolicyText does not parse the policy. The server does that.
-func validatePolicyText(policy string) error {
-	if strings.TrimSpace(policy) == "" {
-		return errors.New("the policy must not be empty")
-	}
-	if _, err := base64.StdEncoding.DecodeString(policy); err == nil {
-		return errors.New("the policy must not be base64: the server would decode it")
-	}
-	return nil
+	return validateSegments("policy name", name)
 }
 
 func validateRoleName(name string) error {

@@ -20,7 +20,7 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 	// By default, the server returns an error status for some states. The endpoint exists in the
 	// root namespace only.
 	ok := []string{"200"}
-	r := request{operation: opHealth, method: http.MethodGet, path: "sys/health", anonymous: true, params: url.Values{
+	r := request{operation: "read health", method: http.MethodGet, path: "sys/health", anonymous: true, params: url.Values{
 		"standbycode": ok, "performancestandbycode": ok, "drsecondarycode": ok, "sealedcode": ok, "uninitcode": ok,
 	}}
 	resp, err := c.send(ctx, r, "")
@@ -46,5 +46,5 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 
 // LookupToken verifies that the server accepts the credential of the client.
 func (c *Client) LookupToken(ctx context.Context) error {
-	return c.do(ctx, request{operation: opLookup, method: http.MethodGet, path: "auth/token/lookup-self", capability: "read"}, nil)
+	return c.do(ctx, request{operation: "look up token", method: http.MethodGet, path: "auth/token/lookup-self", capability: "read"}, nil)
 }

@@ -21,7 +21,7 @@ func TestHealth(t *testing.T) {
 }
 
 func TestLookupToken(t *testing.T) {
-	c, _ := newClient(t, openbao.Auth{AppRole: appRole(t, map[string]any{"token_ttl": "1h"})})
+	c, _ := newClient(t, appRole(t, map[string]any{"token_ttl": "1h"}))
 	if err := c.LookupToken(t.Context()); err != nil {
 		t.Errorf("LookupToken(...): %v", err)
 	}

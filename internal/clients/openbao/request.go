@@ -15,36 +15,28 @@ import (
 // This file sends requests in three layers: do adds the token, sendAs converts the response to a
 // result or an Error, and send makes the HTTP call.
 
-// Operations are the values of Call.Operation. An error message starts with "cannot <operation>".
+// Operations that the client treats in a special way.
 const (
-	opLogin          = "log in"
-	opRenew          = "renew token"
-	opRevoke         = "revoke token"
-	opLookup         = "look up token"
-	opHealth         = "read health"
-	opMount          = "look up mount"
-	opReadData       = "read data"
-	opWriteData      = "write data"
-	opReadMetadata   = "read metadata"
-	opWriteMetadata  = "write metadata"
-	opDeleteMetadata = "delete metadata"
-	opList           = "list KV secrets"
-	opWriteAppRole   = "write " + string(KindAppRole)
+	opLogin        = "log in"
+	opReadMetadata = "read metadata of"
+	opList         = "list KV secrets of"
+	opWriteAppRole = "write " + string(KindAppRole)
 )
 
 // A request to the server.
 type request struct {
-	operation string
-	method    string
+	// An error message starts with "cannot <operation> <object>". The object can be empty.
+	operation, object string
+
+	method string
 	// path below /v1/, not escaped.
 	path   string
 	params url.Values
 	// body is sent as JSON, unless it is nil.
 	body any
 
-	// mount and kvPath are set for a request about a KV secret, and object for a request about
-	// another object. Errors name them.
-	mount, kvPath, object string
+	// mount and kvPath are set for a request about a KV secret.
+	mount, kvPath string
 	// capability that a policy must grant on the path.
 	capability string
 	// confidential requests have secrets, so errors do not contain the server's message.
@@ -59,9 +51,14 @@ type response struct {
 	tls    string // Protocol version, or empty without TLS.
 }
 
-// do sends a request with the shared token, and decodes the response into out. The token may have
-// been revoked, so do repeats a denied request once if it can get a new token.
-func (c *Client) do(ctx context.Context, r request, out any) error {
+// do sends a request with the shared token, and decodes the field "data" of the response into data,
+// unless that is nil. The token may have been revoked, so do repeats a denied request once if it can
+// get a new token.
+func (c *Client) do(ctx context.Context, r request, data any) error {
+	var out any
+	if data != nil {
+		out = &struct{ Data any }{data}
+	}
 	token, err := c.token(ctx)
 	if err != nil {
 		return err
@@ -104,7 +101,7 @@ func (r request) decode(body []byte, out any) error {
 
 // send returns the response to a request, whatever its HTTP status.
 func (c *Client) send(ctx context.Context, r request, token string) (*response, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
 	apiRequest := c.api.NewRequest(r.method, "/v1/"+r.path)
@@ -112,7 +109,7 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 	apiRequest.Params = r.params
 	if r.body != nil {
 		var err error
-		if apiRequest.BodyBytes, err = encode(r.body); err != nil {
+		if apiRequest.BodyBytes, err = json.Marshal(r.body); err != nil {
 			return nil, r.error(ReasonRejected, "a value is not valid JSON")
 		}
 	}
@@ -129,9 +126,6 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 		if raw.TLS != nil {
 			resp.tls = tls.VersionName(raw.TLS.Version)
 		}
-	}
-	if c.onCall != nil {
-		c.onCall(Call{Operation: r.operation, Status: resp.status})
 	}
 
 	// A ResponseError only reports an error status. In that case raw has the response too.
@@ -154,11 +148,4 @@ func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		resp.Body = http.MaxBytesReader(nil, resp.Body, maxResponse)
 	}
 	return resp, err
-}
-
-// CloseIdleConnections is called by http.Client.
-func (l limitedTransport) CloseIdleConnections() {
-	if c, ok := l.RoundTripper.(interface{ CloseIdleConnections() }); ok {
-		c.CloseIdleConnections()
-	}
 }

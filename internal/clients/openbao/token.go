@@ -2,7 +2,6 @@ package openbao
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"time"
 )
@@ -82,7 +81,7 @@ func (c *Client) refresh(ctx context.Context) error {
 	}
 	s := &c.session
 	if s.token != "" && time.Now().Before(s.expires) {
-		a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, s.token)
+		a, err := c.authenticate(ctx, request{operation: "renew token", path: "auth/token/renew-self"}, s.token)
 		// Near its maximum TTL, the server renews a token only for a short time. A login is better then.
 		if err == nil && a.ttl() >= s.ttl/2 {
 			s.extend(a.ttl())
@@ -95,7 +94,7 @@ func (c *Client) refresh(ctx context.Context) error {
 // renewStaticToken renews Auth.Token. A token that is not renewable is used without an expiry time.
 func (c *Client) renewStaticToken(ctx context.Context) error {
 	s := &c.session
-	a, err := c.authenticate(ctx, request{operation: opRenew, path: "auth/token/renew-self"}, c.auth.Token)
+	a, err := c.authenticate(ctx, request{operation: "renew token", path: "auth/token/renew-self"}, c.auth.Token)
 	// A refusal means "not renewable" only if no earlier renewal is still valid. Otherwise it can be
 	// temporary, for example while the OpenBao namespace is locked.
 	renewedBefore := time.Now().Before(s.expires)
@@ -115,17 +114,11 @@ func (c *Client) login(ctx context.Context) error {
 	if time.Now().Before(s.retryAt) {
 		return s.loginErr
 	}
-	body := map[string]string{}
-	if a := c.auth.AppRole; a != nil {
-		body["role_id"], body["secret_id"] = a.RoleID, a.SecretID
-	} else {
-		jwt, err := c.auth.Kubernetes.JWT(ctx)
-		if err != nil {
-			return fmt.Errorf("cannot get the ServiceAccount token to log in with: %w", err)
-		}
-		body["role"], body["jwt"] = c.auth.Kubernetes.Role, jwt
+	body, err := c.auth.Login(ctx)
+	if err != nil {
+		return err
 	}
-	r := request{operation: opLogin, path: "auth/" + c.auth.mount() + "/login", body: body}
+	r := request{operation: opLogin, path: "auth/" + c.auth.Mount + "/login", body: body}
 	a, err := c.authenticate(ctx, r, "")
 	if IsPermissionDenied(err) || IsMountNotFound(err) {
 		s.loginErr, s.retryAt = err, time.Now().Add(retryDelay)
@@ -191,13 +184,13 @@ func (c *Client) resetReplaceDelay(ctx context.Context) {
 }
 
 func (c *Client) revoke(ctx context.Context, token string) {
-	_, _ = c.authenticate(ctx, request{operation: opRevoke, path: "auth/token/revoke-self"}, token) // Best effort: the token expires.
+	_, _ = c.authenticate(ctx, request{operation: "revoke token", path: "auth/token/revoke-self"}, token) // Best effort: the token expires.
 }
 
 // Close revokes the token of the client, unless it is the token from Auth, and closes idle
 // connections. A closed client logs in again when it is used.
 func (c *Client) Close(ctx context.Context) {
-	defer c.http.CloseIdleConnections()
+	defer c.transport.CloseIdleConnections()
 	s := &c.session
 	if s.acquire(ctx) != nil {
 		return

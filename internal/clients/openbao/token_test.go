@@ -22,7 +22,7 @@ var enableAppRole = sync.OnceValue(func() error {
 })
 
 // appRole creates a role with the name of the test, and returns its credential.
-func appRole(t *testing.T, settings map[string]any) *openbao.AppRole {
+func appRole(t *testing.T, settings map[string]any) openbao.Auth {
 	t.Helper()
 	if err := enableAppRole(); err != nil {
 		t.Fatal(err)
@@ -30,10 +30,10 @@ func appRole(t *testing.T, settings map[string]any) *openbao.AppRole {
 	path := "auth/approle/role/" + policy(t, readKV)
 	settings["token_policies"] = policy(t, readKV)
 	admin(t, http.MethodPost, path, settings)
-	return &openbao.AppRole{
-		RoleID:   admin(t, http.MethodGet, path+"/role-id", nil).Data["role_id"].(string),
-		SecretID: admin(t, http.MethodPost, path+"/secret-id", map[string]any{}).Data["secret_id"].(string),
-	}
+	return appRoleLogin("approle",
+		admin(t, http.MethodGet, path+"/role-id", nil).Data["role_id"].(string),
+		admin(t, http.MethodPost, path+"/secret-id", map[string]any{}).Data["secret_id"].(string),
+	)
 }
 
 // revokeAll revokes all tokens of the role of the test.
@@ -87,7 +87,7 @@ func TestTokenLifecycle(t *testing.T) {
 	for name, settings := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c, n := newClient(t, openbao.Auth{AppRole: appRole(t, settings)})
+			c, n := newClient(t, appRole(t, settings))
 			start := time.Now()
 			until(t, func() bool {
 				readInParallel(t, c)
@@ -113,7 +113,7 @@ func TestTokenRevoked(t *testing.T) {
 		"NoDefault": {"token_ttl": "1h", "token_no_default_policy": true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, n := newClient(t, openbao.Auth{AppRole: appRole(t, settings)})
+			c, n := newClient(t, appRole(t, settings))
 			readInParallel(t, c)
 			if got := n.of("log in"); got != 1 {
 				t.Fatalf("want 1 login, got %d", got)
@@ -130,7 +130,7 @@ func TestTokenRevoked(t *testing.T) {
 // TestFewUses verifies that the client replaces each token that has no uses left.
 func TestFewUses(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
-	c, n := newClient(t, openbao.Auth{AppRole: appRole(t, map[string]any{"token_ttl": "1h", "token_num_uses": 10})})
+	c, n := newClient(t, appRole(t, map[string]any{"token_ttl": "1h", "token_num_uses": 10}))
 	for range 40 {
 		if _, err := c.ReadData(t.Context(), server.Mount, "shared", 0); err != nil {
 			t.Fatalf("ReadData(...): after %d logins: %v", n.of("log in"), err)
@@ -148,7 +148,7 @@ func TestDenialCausesNoLoginLoop(t *testing.T) {
 		"NoDefault": {"token_ttl": "1h", "token_no_default_policy": true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, n := newClient(t, openbao.Auth{AppRole: appRole(t, settings)})
+			c, n := newClient(t, appRole(t, settings))
 			for range 30 {
 				if _, err := c.ReadData(t.Context(), "forbidden", "x", 0); !openbao.IsPermissionDenied(err) {
 					t.Fatalf("ReadData(...): want permission denied, got: %v", err)
@@ -164,15 +164,14 @@ func TestDenialCausesNoLoginLoop(t *testing.T) {
 // TestRefusedLogin verifies that a failed login is not repeated by each call, and that the error
 // does not contain the credential.
 func TestRefusedLogin(t *testing.T) {
-	role := appRole(t, map[string]any{})
-	role.SecretID = "S3ntinel-SecretID"
-	c, n := newClient(t, openbao.Auth{AppRole: role})
+	login, _ := appRole(t, map[string]any{}).Login(t.Context())
+	c, n := newClient(t, appRoleLogin("approle", login["role_id"], sentinel))
 	for range 10 {
 		_, err := c.ReadData(t.Context(), server.Mount, "shared", 0)
 		if !openbao.IsPermissionDenied(err) {
 			t.Fatalf("ReadData(...): want permission denied, got: %v", err)
 		}
-		if strings.Contains(err.Error(), role.SecretID) {
+		if strings.Contains(err.Error(), sentinel) {
 			t.Fatal("the error contains the secret ID")
 		}
 	}
@@ -180,7 +179,7 @@ func TestRefusedLogin(t *testing.T) {
 		t.Errorf("want 1 login, got %d", got)
 	}
 
-	nowhere, _ := newClient(t, openbao.Auth{AppRole: &openbao.AppRole{Mount: "no/where", RoleID: "r", SecretID: "s"}})
+	nowhere, _ := newClient(t, appRoleLogin("no/where", "r", "s"))
 	if _, err := nowhere.ReadData(t.Context(), server.Mount, "shared", 0); !openbao.IsPermissionDenied(err) && !openbao.IsMountNotFound(err) {
 		t.Errorf("ReadData(...): with a missing auth method: %v", err)
 	}
@@ -258,7 +257,7 @@ func TestRenewalDenied(t *testing.T) {
 // again.
 func TestClose(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
-	c, n := newClient(t, openbao.Auth{AppRole: appRole(t, map[string]any{"token_ttl": "1h"})})
+	c, n := newClient(t, appRole(t, map[string]any{"token_ttl": "1h"}))
 	readInParallel(t, c)
 	c.Close(t.Context())
 	if got := n.of("revoke token"); got != 1 {
@@ -281,7 +280,7 @@ func TestClose(t *testing.T) {
 // TestCloseWhileSealed verifies that a closed client reports why it cannot log in again.
 func TestCloseWhileSealed(t *testing.T) {
 	put(t, server.Mount, "shared", "v")
-	c, _ := newClient(t, openbao.Auth{AppRole: appRole(t, map[string]any{"token_ttl": "1h"})})
+	c, _ := newClient(t, appRole(t, map[string]any{"token_ttl": "1h"}))
 	readInParallel(t, c)
 	c.Close(t.Context())
 	seal(t)

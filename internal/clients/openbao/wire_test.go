@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -28,7 +28,7 @@ func scripted(t *testing.T, h http.HandlerFunc, mods ...func(*openbao.Config)) (
 	t.Helper()
 	s := httptest.NewServer(mountThen(h))
 	t.Cleanup(s.Close)
-	return newClient(t, openbao.Auth{AppRole: &openbao.AppRole{RoleID: "role", SecretID: sentinel}}, append([]func(*openbao.Config){
+	return newClient(t, appRoleLogin("approle", "role", sentinel), append([]func(*openbao.Config){
 		func(c *openbao.Config) { c.Address = s.URL },
 	}, mods...)...)
 }
@@ -62,10 +62,10 @@ func TestResponseReasons(t *testing.T) {
 		"not initialised":              {400, errs("server is not yet initialized"), openbao.ReasonSealed},
 		"proxy without a server":       {503, "upstream is sealed", openbao.ReasonUnreachable},
 		"timeout":                      {503, errs("request timed out"), openbao.ReasonUnreachable},
-		"no active node":               {500, errs("local node not active but active cluster node not found"), openbao.ReasonStandby},
-		"redirect to the active node":  {307, "", openbao.ReasonStandby},
-		"disaster recovery node":       {472, errs("x"), openbao.ReasonStandby},
-		"performance standby":          {473, "", openbao.ReasonStandby},
+		"no active node":               {500, errs("local node not active but active cluster node not found"), openbao.ReasonUnreachable},
+		"redirect to the active node":  {307, "", openbao.ReasonUnreachable},
+		"disaster recovery node":       {472, errs("x"), openbao.ReasonUnreachable},
+		"performance standby":          {473, "", openbao.ReasonUnreachable},
 		"redirect of a proxy":          {302, "<html>", openbao.ReasonUnreachable},
 		"rate limit":                   {429, errs("request path is rate limited"), openbao.ReasonUnreachable},
 		"internal error":               {500, errs("1 error occurred: " + sentinel), openbao.ReasonUnreachable},
@@ -117,14 +117,12 @@ func TestUnreachable(t *testing.T) {
 	closed.Close()
 	transport := func(f roundTripper) func(*openbao.Config) {
 		return func(c *openbao.Config) {
-			c.Timeout = 50 * time.Millisecond
 			c.WrapTransport = func(http.RoundTripper) http.RoundTripper { return f }
 		}
 	}
 	for name, mod := range map[string]func(*openbao.Config){
 		"connection refused": func(c *openbao.Config) { c.Address = closed.URL },
 		"unknown error":      transport(func(*http.Request) (*http.Response, error) { return nil, fmt.Errorf("saw %s", sentinel) }),
-		"timeout":            transport(func(r *http.Request) (*http.Response, error) { <-r.Context().Done(); return nil, r.Context().Err() }),
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := newClient(t, openbao.Auth{Token: sentinel}, mod)
@@ -138,6 +136,16 @@ func TestUnreachable(t *testing.T) {
 			}
 		})
 	}
+
+	t.Run("Timeout", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			silent := transport(func(r *http.Request) (*http.Response, error) { <-r.Context().Done(); return nil, r.Context().Err() })
+			c, _ := newClient(t, openbao.Auth{Token: sentinel}, silent)
+			errs := kvCalls(t.Context(), c, "kv", "x")
+			_, errs["Health"] = c.Health(t.Context())
+			wantReason(t, errs, openbao.ReasonUnreachable, "timeout")
+		})
+	})
 
 	t.Run("Cancelled", func(t *testing.T) {
 		c := rootClient(t)
@@ -155,7 +163,7 @@ func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { retur
 
 // TestRequests verifies the path, the namespace, the token and the body of requests.
 func TestRequests(t *testing.T) {
-	const value = `{"n":12345678901234567890,"d":1.10,"h":"<&>\u2028","e":[]}`
+	const value = `{"n":12345678901234567890,"d":1.10,"h":"\u003c\u2028","e":[]}`
 	type seen struct{ Path, Namespace, Token string }
 	var got []seen
 	var body string
@@ -173,9 +181,9 @@ func TestRequests(t *testing.T) {
 	}))
 	defer s.Close()
 	var jwts atomic.Int32
-	auth := openbao.Auth{Kubernetes: &openbao.Kubernetes{Mount: "k8s/west", Role: "r", JWT: func(context.Context) (string, error) {
-		return fmt.Sprint("jwt", jwts.Add(1)), nil
-	}}}
+	auth := openbao.Auth{Mount: "k8s/west", Login: func(context.Context) (map[string]string, error) {
+		return map[string]string{"role": "r", "jwt": fmt.Sprint("jwt", jwts.Add(1))}, nil
+	}}
 	c, _ := newClient(t, auth, func(c *openbao.Config) { c.Address, c.Namespace = s.URL+"/prefix", "team/a" })
 
 	v, err := c.WriteData(t.Context(), "kv", "a b/c%2f#?", map[string]json.RawMessage{"k": json.RawMessage(value)}, 3)
@@ -231,9 +239,8 @@ func TestTLS(t *testing.T) {
 // not contain the credential.
 func TestNew(t *testing.T) {
 	token := openbao.Auth{Token: sentinel}
-	appRole := func(a openbao.AppRole) openbao.Config {
-		return openbao.Config{Address: "http://bao", Auth: openbao.Auth{AppRole: &a}}
-	}
+	both := appRoleLogin("approle", "r", sentinel)
+	both.Token = sentinel
 	for name, config := range map[string]openbao.Config{
 		"no address":            {Auth: token},
 		"address without http":  {Address: "bao:8200", Auth: token},
@@ -242,10 +249,9 @@ func TestNew(t *testing.T) {
 		"query in the address":  {Address: "http://bao?" + sentinel, Auth: token},
 		"invalid CA bundle":     {Address: "http://bao", CABundle: []byte(sentinel), Auth: token},
 		"no credential":         {Address: "http://bao"},
-		"two credentials":       {Address: "http://bao", Auth: openbao.Auth{Token: sentinel, AppRole: &openbao.AppRole{RoleID: "r", SecretID: sentinel}}},
-		"no secret ID":          appRole(openbao.AppRole{RoleID: "r"}),
-		"no ServiceAccount":     {Address: "http://bao", Auth: openbao.Auth{Kubernetes: &openbao.Kubernetes{Role: "r"}}},
-		"mount outside of auth": appRole(openbao.AppRole{Mount: "../sys", RoleID: "r", SecretID: sentinel}),
+		"two credentials":       {Address: "http://bao", Auth: both},
+		"no mount":              {Address: "http://bao", Auth: appRoleLogin("", "r", sentinel)},
+		"mount outside of auth": {Address: "http://bao", Auth: appRoleLogin("../sys", "r", sentinel)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := openbao.New(config)

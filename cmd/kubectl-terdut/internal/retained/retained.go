@@ -229,9 +229,9 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 	}
 	var out []Item
 	for _, path := range slices.Sorted(maps.Keys(all)) {
-		tags, written := all[path].CustomMetadata, all[path].Created.Time
+		tags, written := all[path].CustomMetadata, all[path].Created
 		if v, ok := all[path].Current(); ok {
-			written = v.Created.Time
+			written = v.Created
 		}
 		item := Item{Kind: KindKVSecret, Name: mount + "/" + path, Owner: tags[openbao.TagOwner], Since: metav1.NewTime(written)}
 		// The holder is the BaoSecret that manages the KV secret. The owner can be its composite resource.

@@ -107,11 +107,7 @@ func describeLoss(mg *v1alpha1.BaoSecret, secret kvSecret) string {
 
 // metadataWrite returns the write that changes the custom metadata, or nil if nothing changes.
 func metadataWrite(m *openbao.Metadata, changes map[string]string, maxVersions *int32) *openbao.MetadataWrite {
-	w := &openbao.MetadataWrite{CustomMetadata: merge(m, changes)}
-	if maxVersions != nil {
-		n := int(*maxVersions)
-		w.MaxVersions = &n
-	}
+	w := &openbao.MetadataWrite{CustomMetadata: merge(m, changes), MaxVersions: maxVersions}
 	if m == nil {
 		return w
 	}

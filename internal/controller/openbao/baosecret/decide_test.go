@@ -88,9 +88,8 @@ func TestRotate(t *testing.T) {
 }
 
 func TestMetadataWrite(t *testing.T) {
-	three, five, seven := 3, int32(5), 7
-	three32, seven32 := int32(three), int32(seven)
-	current := &openbao.Metadata{CustomMetadata: map[string]string{"team": "payments", "a": "1"}, MetadataVersion: 2, MaxVersions: int(five)}
+	three, five, seven := int32(3), int32(5), int32(7)
+	current := &openbao.Metadata{CustomMetadata: map[string]string{"team": "payments", "a": "1"}, MetadataVersion: 2, MaxVersions: five}
 	for name, tc := range map[string]struct {
 		metadata *openbao.Metadata
 		changes  map[string]string
@@ -98,14 +97,14 @@ func TestMetadataWrite(t *testing.T) {
 		want     *openbao.MetadataWrite
 	}{
 		"new KV secret": {nil, map[string]string{"a": "1", "b": ""}, nil, &openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "1"}}},
-		"new KV secret with limit": {nil, map[string]string{"a": "1"}, &three32,
+		"new KV secret with limit": {nil, map[string]string{"a": "1"}, &three,
 			&openbao.MetadataWrite{CustomMetadata: map[string]string{"a": "1"}, MaxVersions: &three}},
 		"added, changed, removed": {
 			current, map[string]string{"a": "2", "b": "3", "c": ""}, nil,
 			&openbao.MetadataWrite{CustomMetadata: map[string]string{"team": "payments", "a": "2", "b": "3"}, MetadataVersion: 2},
 		},
 		"new limit": {
-			current, nil, &seven32,
+			current, nil, &seven,
 			&openbao.MetadataWrite{CustomMetadata: map[string]string{"team": "payments", "a": "1"}, MetadataVersion: 2, MaxVersions: &seven},
 		},
 		"no change": {current, map[string]string{"a": "1", "b": ""}, &five, nil},

@@ -137,7 +137,7 @@ func (k *kv) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case strings.HasPrefix(api, "metadata/"):
 		respondData(kvSecret.metadata())
 	default:
-		k.version(kvSecret, r.URL.Query().Get("version"), failed, respondData)
+		respond(kvSecret.version(r.URL.Query().Get("version")))
 	}
 }
 
@@ -158,19 +158,23 @@ func (r *fakeKVSecret) metadata() map[string]any {
 	}
 }
 
-func (k *kv) version(r *fakeKVSecret, query string, failed func(int, ...string), respondData func(any)) {
+// version returns the status and the body of the response to a read of data.
+func (r *fakeKVSecret) version(query string) (int, any) {
 	n, err := strconv.Atoi(query)
 	if err != nil || n == 0 {
 		n = len(r.versions)
 	}
-	if n > len(r.versions) || r.versions[n-1] == nil {
-		failed(http.StatusNotFound)
-		return
+	if n > len(r.versions) {
+		return http.StatusNotFound, map[string]any{"errors": []string{}}
 	}
-	respondData(map[string]any{
+	status := http.StatusOK
+	if r.versions[n-1] == nil {
+		status = http.StatusNotFound
+	}
+	return status, map[string]any{"data": map[string]any{
 		"data":     r.versions[n-1],
 		"metadata": map[string]any{"version": n, "created_time": kvTime, "custom_metadata": r.custom},
-	})
+	}}
 }
 
 // tags returns the custom metadata of a KV secret of self, with changes.

@@ -60,7 +60,7 @@ func (e *external) readOnce(ctx context.Context) (kvSecret, error) {
 	if err != nil {
 		return kvSecret{}, err
 	}
-	if v, ok := m.Current(); !ok || !v.Live(time.Now()) {
+	if _, ok := m.Current(); !ok {
 		return kvSecret{metadata: m}, nil
 	}
 	switch d, err := e.client.ReadData(ctx, e.mount, e.path, m.CurrentVersion); {

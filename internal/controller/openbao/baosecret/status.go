@@ -121,7 +121,7 @@ func ReasonOf(err error) xpv2.ConditionReason {
 		return v1alpha1.ReasonPermissionDenied
 	case openbao.ReasonSealed:
 		return v1alpha1.ReasonSealed
-	case openbao.ReasonUnreachable, openbao.ReasonStandby:
+	case openbao.ReasonUnreachable:
 		return v1alpha1.ReasonUnreachable
 	case openbao.ReasonCASMismatch:
 		return v1alpha1.ReasonCASMismatch

@@ -135,8 +135,8 @@ func TestGeneratedKeys(t *testing.T) {
 		k := strings.Repeat("k", 250) + strconv.Itoa(i)
 		items, long[k] = append(items, random(k)), openbao.Text("x")
 	}
-	m := map[string]string{tagGenerated: generatedKeys(items, long)}
-	if err := openbao.ValidateCustomMetadata(m); err != nil || len(strings.Fields(m[tagGenerated])) != 64 {
-		t.Errorf("64 long keys: %v", err)
+	const maxValue = 512 // The server's limit for a value of the custom metadata.
+	if tag := generatedKeys(items, long); len(tag) > maxValue || len(strings.Fields(tag)) != 64 {
+		t.Errorf("64 long keys: %q", tag)
 	}
 }
