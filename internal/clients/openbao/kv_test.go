@@ -180,7 +180,7 @@ func TestCustomMetadata(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{"team": "x", "owner": "us"}, m.CustomMetadata); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
-	if m.MaxVersions != five {
+	if m.MaxVersions != int(five) {
 		t.Errorf("want %d versions, got %d", five, m.MaxVersions)
 	}
 

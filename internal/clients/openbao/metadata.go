@@ -20,7 +20,7 @@ type Metadata struct {
 	// MetadataVersion counts the changes of the metadata. It is 0 before OpenBao 2.4.
 	MetadataVersion int `json:"current_metadata_version"`
 	// MaxVersions is 0 if the KV secret uses the setting of the engine.
-	MaxVersions int32     `json:"max_versions"`
+	MaxVersions int       `json:"max_versions"`
 	Created     time.Time `json:"created_time"`
 }
 

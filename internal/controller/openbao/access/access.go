@@ -27,6 +27,7 @@ import (
 	accessv1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/access/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 	"github.com/ryuvia/provider-terdut/internal/terraform/config"
@@ -108,20 +109,17 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		return nil, err
 	}
 	// ownedAPI stores a mark of ownership in the policy or role, and checks it before each change.
-	api := &ownedAPI{API: bao, server: cfg.Server, mark: mark{controlPlane: c.controlPlane, managedUID: string(mg.GetUID())}}
-	switch {
-	case meta.WasDeleted(mg):
-		// The owning composite may be gone. The managed resource's UID is enough to prove ownership.
-		api.mode = modeDelete
-	case setup.OnlyObserves(mg):
-		api.mode = modeObserve
-	default:
+	api := &ownedAPI{
+		API: bao, mark: ownership.Mark{ControlPlane: c.controlPlane, Holder: string(mg.GetUID())}, adoptions: cfg.Server.Adoptions,
+		deleting: meta.WasDeleted(mg), observing: setup.OnlyObserves(mg),
+	}
+	// A deletion needs only the holder. The owning composite may be gone by then.
+	if !api.deleting && !api.observing {
 		id, err := c.owners.Of(ctx, mg, accessv1alpha1.CRDGroupVersion.WithKind(c.resource.Kind))
 		if err != nil {
 			return nil, err
 		}
-		api.mode = modeManage
-		api.mark.ownerUID, api.mark.namespace, api.mark.name = string(id.UID), id.Namespace, id.Name
+		api.mark.UID, api.mark.Namespace, api.mark.Name = string(id.UID), id.Namespace, id.Name
 	}
 	// Observe reports a changed external name in a condition, because a retry cannot help.
 	renameErr := c.setExternalName(ctx, mg, api)

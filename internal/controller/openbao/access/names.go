@@ -57,7 +57,7 @@ func orphanedName(ctx context.Context, mg Object, api *ownedAPI) (string, error)
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		return "", nil
 	}
-	if err != nil || !api.mark.sameWriter(removeMark(previous.Kind, settings)) {
+	if err != nil || !api.mark.SameHolder(removeMark(previous.Kind, settings)) {
 		return "", err
 	}
 	return previous.Name, nil

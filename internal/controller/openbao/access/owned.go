@@ -2,14 +2,12 @@ package access
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
-	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 	terraform "github.com/ryuvia/provider-terdut/internal/terraform/openbao"
 )
 
@@ -26,62 +24,49 @@ const (
 	ruleEnd   = `" { capabilities = ["deny"] }`
 )
 
-// A mark identifies the owner of a policy or role: a claim, a composite or a managed resource. All
-// fields are in lower case, because OpenBao converts token policies to lower case.
-type mark struct {
-	controlPlane, ownerUID string
-	// managedUID is the UID of the managed resource that wrote the mark. Only it can delete the object.
-	managedUID string
-	// namespace and name are those of the owner.
-	namespace, name string
-}
-
-func (m mark) String() string {
-	return markPrefix + strings.Join([]string{m.controlPlane, m.ownerUID, m.managedUID, m.namespace, m.name}, "/")
-}
-
-// sameWriter reports whether the same managed resource wrote another mark, which can be nil.
-func (m mark) sameWriter(other *mark) bool {
-	return other != nil && other.managedUID == m.managedUID && other.controlPlane == m.controlPlane
+// formatMark returns a mark as a name. It is in lower case like all its parts, so it does not change
+// when OpenBao converts token policies to lower case.
+func formatMark(m *ownership.Mark) string {
+	return markPrefix + strings.Join([]string{m.ControlPlane, m.UID, m.Holder, m.Namespace, m.Name}, "/")
 }
 
 // parseMark returns nil if s is not a mark.
-func parseMark(s string) *mark {
+func parseMark(s string) *ownership.Mark {
 	rest, ok := strings.CutPrefix(s, markPrefix)
 	parts := strings.Split(rest, "/")
 	if !ok || len(parts) != 5 {
 		return nil
 	}
-	return &mark{controlPlane: parts[0], ownerUID: parts[1], managedUID: parts[2], namespace: parts[3], name: parts[4]}
+	return &ownership.Mark{ControlPlane: parts[0], UID: parts[1], Holder: parts[2], Namespace: parts[3], Name: parts[4]}
 }
 
 // addMark adds a mark to the settings of an object.
-func addMark(object openbao.Object, s openbao.Settings, m mark) error {
+func addMark(object openbao.Object, s openbao.Settings, m *ownership.Mark) error {
 	if object.Kind != openbao.KindPolicy {
 		removeMark(object.Kind, s)
-		s["token_policies"] = append(s.List("token_policies"), m.String())
+		s["token_policies"] = append(s.List("token_policies"), formatMark(m))
 		return nil
 	}
 	if strings.HasPrefix(object.Name, markPrefix) {
 		return &openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix}
 	}
-	s["policy"] = ruleStart + m.String() + ruleEnd + "\n" + s.Text("policy")
+	s["policy"] = ruleStart + formatMark(m) + ruleEnd + "\n" + s.Text("policy")
 	return nil
 }
 
 // removeMark removes the marks from the settings of an object, and returns its mark or nil. A role
 // with several marks has no owner.
-func removeMark(kind openbao.Kind, s openbao.Settings) *mark {
+func removeMark(kind openbao.Kind, s openbao.Settings) *ownership.Mark {
 	if kind == openbao.KindPolicy {
 		rule, rest, _ := strings.Cut(s.Text("policy"), "\n")
 		m := parseMark(strings.TrimSuffix(strings.TrimPrefix(rule, ruleStart), ruleEnd))
-		if m == nil || rule != ruleStart+m.String()+ruleEnd {
+		if m == nil || rule != ruleStart+formatMark(m)+ruleEnd {
 			return nil
 		}
 		s["policy"] = rest
 		return m
 	}
-	var marks []*mark
+	var marks []*ownership.Mark
 	s["token_policies"] = slices.DeleteFunc(s.List("token_policies"), func(policy string) bool {
 		m := parseMark(policy)
 		if m != nil {
@@ -95,18 +80,6 @@ func removeMark(kind openbao.Kind, s openbao.Settings) *mark {
 	return marks[0]
 }
 
-// A mode says what ReadObject does with an object that has the mark of another owner, or no mark.
-type mode int
-
-const (
-	// modeManage reports a conflict.
-	modeManage mode = iota
-	// modeObserve reads the object.
-	modeObserve
-	// modeDelete reports that the object does not exist, so that it is not deleted.
-	modeDelete
-)
-
 // ownedAPI adds ownership to the API: it writes objects with a mark, reads them without it, and
 // protects the objects of other owners.
 //
@@ -117,9 +90,10 @@ type ownedAPI struct {
 	terraform.API
 
 	// mark is the mark that this managed resource writes.
-	mark   mark
-	server v1alpha1.ServerSpec
-	mode   mode
+	mark      ownership.Mark
+	adoptions []v1alpha1.Adoption
+	// deleting and observing are true if the managed resource was deleted, or only observes.
+	deleting, observing bool
 
 	// Results that upjet cannot pass on, for the external client that calls upjet. lastErr is the
 	// error of the last call: Terraform diagnostics contain only its text. markOutdated is true if
@@ -143,23 +117,24 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 	if err != nil {
 		return nil, o.recordError(err)
 	}
-	m := removeMark(object.Kind, s)
-	switch o.mode {
-	case modeObserve: // Observing does not require ownership.
-	case modeDelete:
-		if !o.mark.sameWriter(m) {
+	recorded := removeMark(object.Kind, s)
+	switch {
+	case o.deleting:
+		if !o.mark.SameHolder(recorded) { // Terraform does not delete an object that does not exist.
 			err = &openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"}
 		}
-	case modeManage:
-		o.markOutdated = m == nil || *m != o.mark
-		err = o.checkOwner(m, object.Path())
+	case o.observing: // Observing does not require ownership.
+	case o.mark.CanChange(recorded, object.Path(), o.adoptions):
+		o.markOutdated = recorded == nil || *recorded != o.mark
+	default:
+		err = o.mark.Conflict(recorded, object.Path(), "external name")
 	}
 	return s, o.recordError(err)
 }
 
 // WriteObject implements terraform.API. It adds the mark to the settings.
 func (o *ownedAPI) WriteObject(ctx context.Context, object openbao.Object, s openbao.Settings) error {
-	if err := addMark(object, s, o.mark); err != nil {
+	if err := addMark(object, s, &o.mark); err != nil {
 		return o.recordError(err)
 	}
 	// The read fails if another owner has taken the object since Observe.
@@ -179,27 +154,4 @@ func (o *ownedAPI) DeleteObject(ctx context.Context, object openbao.Object) erro
 		err = nil
 	}
 	return o.recordError(err)
-}
-
-// checkOwner returns a conflict unless the managed resource can write the object with the mark m.
-// That needs the same owner, or an entry that an administrator has added to spec.adoptions of the
-// provider config: for the control plane in the mark, or for this object.
-func (o *ownedAPI) checkOwner(m *mark, path string) error {
-	problem, from := "was not created by this provider", commonv1alpha1.AdoptionFromUnregistered
-	if m != nil {
-		sameOwner := m.controlPlane == o.mark.controlPlane && m.ownerUID == o.mark.ownerUID
-		sameName := m.namespace == o.mark.namespace && m.name == o.mark.name
-		adoptedControlPlanes := commonv1alpha1.Adopted(o.server.Adoptions, commonv1alpha1.AdoptionFromControlPlane)
-		if sameOwner || (sameName && slices.Contains(adoptedControlPlanes, m.controlPlane)) {
-			return nil
-		}
-		problem, from = fmt.Sprintf("belongs to %s/%s (%s)", m.namespace, m.name, m.ownerUID), m.ownerUID
-	}
-	to := o.mark.namespace + "/" + o.mark.name
-	if slices.ContainsFunc(o.server.Adoptions, func(a v1alpha1.Adoption) bool { return a.Path == path && a.From == from && a.To == to }) {
-		return nil
-	}
-	entry := connect.AdoptionEntry(v1alpha1.Adoption{Path: path, AdoptionTarget: commonv1alpha1.AdoptionTarget{From: from, To: to}})
-	err := fmt.Errorf("%q %s: use another external name, or ask an administrator to add %s under spec.adoptions of the provider config", path, problem, entry)
-	return connect.WithReason(err, v1alpha1.ReasonConflict)
 }

@@ -7,12 +7,13 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
 // act applies a plan and returns the new KV secret. Tags are entries of its custom metadata. act first
 // writes the tags that mark the owner and announce a rotation (tagRotating), then the data, then the
 // tags that describe that data. After an interruption, the next reconcile continues.
-func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, error) {
+func (e *external) act(ctx context.Context, owner *ownership.Mark, p *plan) (kvSecret, error) {
 	if p.metadata != nil {
 		if err := e.client.WriteMetadata(ctx, e.mount, e.path, *p.metadata); err != nil {
 			return kvSecret{}, err
@@ -39,7 +40,7 @@ func (e *external) act(ctx context.Context, owner identity, p *plan) (kvSecret, 
 
 // verifyMark verifies that the KV secret still has the mark of the owner, and the version that was
 // read. If two control planes mark a KV secret at the same time, the last mark wins.
-func (e *external) verifyMark(ctx context.Context, owner identity, p *plan) error {
+func (e *external) verifyMark(ctx context.Context, owner *ownership.Mark, p *plan) error {
 	m, err := e.client.ReadMetadata(ctx, e.mount, e.path)
 	if err != nil && !openbao.IsNotFound(err) {
 		return err
@@ -49,8 +50,8 @@ func (e *external) verifyMark(ctx context.Context, owner identity, p *plan) erro
 	if predatesWrite {
 		return errStale
 	}
-	if !owner.owns(m) {
-		return connect.WithReason(errors.New(owner.conflict(m, e.name)), v1alpha1.ReasonConflict)
+	if !owner.SameOwner(recordedMark(m)) {
+		return conflict(recordedMark(m), owner, e.name)
 	}
 	if m.CurrentVersion != p.readVersion {
 		return connect.WithReason(errors.New("the KV secret was changed by another client: retrying"), v1alpha1.ReasonCASMismatch)
@@ -59,8 +60,8 @@ func (e *external) verifyMark(ctx context.Context, owner identity, p *plan) erro
 }
 
 // changeTags changes the custom metadata of the KV secret if it still belongs to the owner.
-func (e *external) changeTags(ctx context.Context, owner identity, m *openbao.Metadata, changes map[string]string) error {
-	if !owner.owns(m) {
+func (e *external) changeTags(ctx context.Context, owner *ownership.Mark, m *openbao.Metadata, changes map[string]string) error {
+	if !owner.SameOwner(recordedMark(m)) {
 		return nil
 	}
 	w := metadataWrite(m, changes, nil)
@@ -77,7 +78,7 @@ func (e *external) changeTags(ctx context.Context, owner identity, m *openbao.Me
 // cancelRotation removes tagRotating if another client has changed the KV secret. Otherwise, the
 // next reconcile could mistake the version of that client for the result of the rotation. If the
 // tag is from an earlier plan, it remains, because that plan may have written the version.
-func (e *external) cancelRotation(ctx context.Context, owner identity, p *plan, cause error) {
+func (e *external) cancelRotation(ctx context.Context, owner *ownership.Mark, p *plan, cause error) {
 	thisPlanWroteTag := p.rotation != "" && p.metadata != nil
 	if !thisPlanWroteTag || ReasonOf(cause) != v1alpha1.ReasonCASMismatch {
 		return

@@ -1,17 +1,18 @@
 package baosecret
 
 import (
-	"context"
 	"net/http"
-	"runtime"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 )
 
@@ -218,42 +219,57 @@ func TestRotation(t *testing.T) {
 // TestLock verifies that a KV secret is written by one reconcile at a time, that the same path on
 // another server has another lock, and that locks are removed afterwards.
 func TestLock(t *testing.T) {
-	k, c := newKV(t)
-	e, done := newExternal(t, c), make(chan error, 1)
-	unlock := e.lock()
-	other := newExternal(t, c)
-	other.locks, other.cfg.Server.Address = e.locks, "https://bao.other.example"
-	other.lock()()
-	go func() {
-		_, err := e.Create(context.Background(), newBaoSecret())
-		done <- err
-	}()
-	waiting := func() bool {
-		e.locks.mu.Lock()
-		defer e.locks.mu.Unlock()
-		for _, l := range e.locks.locks {
-			return l.users == 2
+	synctest.Test(t, func(t *testing.T) {
+		k := &kv{kvSecrets: map[string]*fakeKVSecret{}}
+		c, err := openbao.New(openbao.Config{
+			Address: "http://bao", Auth: openbao.Auth{Token: "token"}, WrapTransport: func(http.RoundTripper) http.RoundTripper { return inProcess{k} },
+		})
+		if err != nil {
+			t.Fatal(err)
 		}
-		return false
-	}
-	for !waiting() {
-		select {
-		case err := <-done:
-			t.Fatalf("Create did not wait for the lock: error %v", err)
-		default:
-			runtime.Gosched()
+		e, other := newExternal(t, c), newExternal(t, c)
+		unlock := e.lock()
+		other.connector, other.cfg.Server.Address = e.connector, "https://bao.other.example"
+		other.lock()()
+
+		done := make(chan error, 2)
+		for range cap(done) {
+			go func() {
+				_, err := e.Create(t.Context(), newBaoSecret())
+				done <- err
+			}()
 		}
+		synctest.Wait()
+		if len(done) > 0 || len(k.snapshot()) > 0 {
+			t.Error("Create did not wait for the lock")
+		}
+		unlock()
+		for range cap(done) {
+			if err := <-done; err != nil {
+				t.Error(err)
+			}
+		}
+		if r := k.kvSecrets["orders"]; r == nil || len(r.versions) != 1 {
+			t.Error("want a KV secret with one version")
+		}
+		for key := range e.locks.Range {
+			t.Errorf("lock %v was not removed", key)
+		}
+	})
+}
+
+// inProcess is a transport that calls a handler without a network.
+type inProcess struct{ http.Handler }
+
+func (p inProcess) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Body == nil {
+		r.Body = http.NoBody // A handler always gets a body.
 	}
-	if len(k.snapshot()) > 0 {
-		t.Error("the KV secret was written without the lock")
-	}
-	unlock()
-	if err := <-done; err != nil || len(k.snapshot()) != 1 {
-		t.Errorf("the KV secret was not written: error %v", err)
-	}
-	if len(e.locks.locks) > 0 {
-		t.Errorf("%d locks were not removed", len(e.locks.locks))
-	}
+	w := httptest.NewRecorder()
+	p.ServeHTTP(w, r)
+	resp := w.Result()
+	resp.Request = r
+	return resp, nil
 }
 
 // TestErrorsHaveNoValues verifies that the error and the conditions of a failed write do not

@@ -12,6 +12,7 @@ package baosecret
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -31,6 +32,7 @@ import (
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
+	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
@@ -115,7 +117,8 @@ type connector struct {
 	owners       *owner.Resolver
 	controlPlane string
 	recorder     event.Recorder
-	locks        *locks
+	// locks has a channel for each locked KV secret, which is closed when it is unlocked.
+	locks sync.Map
 	// checkCopy returns an error if a restored copy of the cluster must not change the password of
 	// a PGDatabase.
 	checkCopy func(context.Context, resource.ModernManaged) error
@@ -132,7 +135,6 @@ func NewConnector(o setup.Options, kube client.Client, live client.Reader, r eve
 		owners:       owner.NewResolver(live),
 		controlPlane: o.ControlPlane,
 		recorder:     r,
-		locks:        newLocks(),
 		checkCopy:    o.Postgres.CheckCopy,
 	}
 }
@@ -169,7 +171,7 @@ func Read(ctx context.Context, bao *connect.OpenBao, s *v1alpha1.BaoSecret, keys
 	if err != nil {
 		return nil, err
 	}
-	if d.CustomMetadata[tagHolder] != string(s.GetUID()) {
+	if d.CustomMetadata[openbao.TagHolder] != string(s.GetUID()) {
 		return nil, fmt.Errorf("the KV secret does not belong to BaoSecret %q", s.GetName())
 	}
 	values := make([]string, len(keys))

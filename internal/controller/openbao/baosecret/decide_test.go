@@ -89,7 +89,7 @@ func TestRotate(t *testing.T) {
 
 func TestMetadataWrite(t *testing.T) {
 	three, five, seven := int32(3), int32(5), int32(7)
-	current := &openbao.Metadata{CustomMetadata: map[string]string{"team": "payments", "a": "1"}, MetadataVersion: 2, MaxVersions: five}
+	current := &openbao.Metadata{CustomMetadata: map[string]string{"team": "payments", "a": "1"}, MetadataVersion: 2, MaxVersions: int(five)}
 	for name, tc := range map[string]struct {
 		metadata *openbao.Metadata
 		changes  map[string]string

@@ -14,11 +14,12 @@ import (
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/controller/index"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// observeDeleted reports whether the KV secret must be deleted before the finalizer is removed.
-func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalObservation, error) {
+// mustDelete reports whether the KV secret must be deleted before the finalizer is removed.
+func (e *external) mustDelete(ctx context.Context, mg *v1alpha1.BaoSecret) (bool, error) {
 	// If the composite still exists, Crossplane creates the object again, and the new object adopts
 	// the KV secret.
 	ownerAlive, err := e.owners.Alive(ctx, mg)
@@ -26,32 +27,23 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (
 		if err == nil && !ownerAlive {
 			e.retainUnlessEmpty(ctx, mg)
 		}
-		return managed.ExternalObservation{}, nil
+		return false, nil
 	}
-	if err != nil {
-		return managed.ExternalObservation{}, e.fail(mg, err)
-	}
-	if ownerAlive {
-		return managed.ExternalObservation{}, nil
+	if err != nil || ownerAlive {
+		return false, err
 	}
 
 	users, err := e.users(ctx, mg)
 	if err != nil {
-		return managed.ExternalObservation{}, e.fail(mg, err)
+		return false, err
 	}
 	if len(users) > 0 {
 		message := fmt.Sprintf("waiting for the deletion of %s %q, which uses this KV secret", users[0].kind, users[0].GetName())
 		setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, v1alpha1.ReasonInUse, message))
-		return upToDate, nil
+		return true, nil
 	}
 	m, err := e.heldMetadata(ctx, mg)
-	if err != nil {
-		return managed.ExternalObservation{}, e.fail(mg, err)
-	}
-	if m == nil {
-		return managed.ExternalObservation{}, nil
-	}
-	return upToDate, nil
+	return m != nil, err
 }
 
 // Delete deletes the KV secret with all versions, after it has checked the users and the owner
@@ -78,7 +70,8 @@ func (e *external) heldMetadata(ctx context.Context, mg *v1alpha1.BaoSecret) (*o
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		return nil, nil
 	}
-	if err != nil || !holds(mg, m) || m.CustomMetadata[tagControlPlane] != e.controlPlane {
+	self := ownership.Mark{ControlPlane: e.controlPlane, Holder: string(mg.GetUID())}
+	if err != nil || !self.SameHolder(recordedMark(m)) {
 		return nil, err
 	}
 	return m, nil
@@ -97,7 +90,7 @@ func (e *external) retainUnlessEmpty(ctx context.Context, mg *v1alpha1.BaoSecret
 		_ = e.client.DeleteMetadata(ctx, e.mount, e.path)
 		return
 	}
-	if w := metadataWrite(m, map[string]string{tagRetained: "true"}, nil); w != nil {
+	if w := metadataWrite(m, map[string]string{openbao.TagRetained: "true"}, nil); w != nil {
 		_ = e.client.WriteMetadata(ctx, e.mount, e.path, *w)
 	}
 }

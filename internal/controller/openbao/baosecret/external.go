@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
@@ -32,7 +31,11 @@ var upToDate = managed.ExternalObservation{ResourceExists: true, ResourceUpToDat
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
-		return e.observeDeleted(ctx, mg)
+		exists, err := e.mustDelete(ctx, mg)
+		if err != nil {
+			return managed.ExternalObservation{}, e.fail(mg, err)
+		}
+		return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, nil
 	}
 	f, err := e.gather(ctx, mg)
 	if err != nil {
@@ -46,24 +49,25 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 		reportStored(mg)
 		return upToDate, nil
 	}
-	p := decide(mg, f, e.cfg, e.name)
-	willWrite := !p.blocked() && (p.creates() || !p.empty())
-	if willWrite {
-		switch err := e.checkRestoredCopy(ctx, mg, p); {
-		case connect.ReasonOf(err, "") == v1alpha1.ReasonRestoredCopy:
-			p = &plan{reason: v1alpha1.ReasonRestoredCopy, message: err.Error()}
-		case err != nil:
-			return managed.ExternalObservation{}, e.fail(mg, err)
+	p, blocker := decide(mg, f, e.cfg, e.name)
+	if blocker == nil && (p.creates() || !p.empty()) {
+		blocker = e.checkRestoredCopy(ctx, mg, p)
+		if blocker != nil && ReasonOf(blocker) != v1alpha1.ReasonRestoredCopy {
+			return managed.ExternalObservation{}, e.fail(mg, blocker)
 		}
 	}
-	e.reportPlan(mg, p)
 	switch {
-	case p.blocked():
-		return upToDate, nil // The runtime must not call Create or Update.
+	case blocker != nil:
+		e.reportBlocked(mg, blocker)
+		return upToDate, nil //nolint:nilerr // The conditions report it. The runtime must not call Create or Update.
 	case p.creates():
+		reportCreating(mg)
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
+	case p.empty():
+		reportStored(mg)
+		return upToDate, nil
 	}
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: p.empty()}, nil
+	return managed.ExternalObservation{ResourceExists: true}, nil // Update sets the conditions.
 }
 
 // checkRestoredCopy keeps a Kubernetes cluster that was restored from a backup from changing the
@@ -114,9 +118,9 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 		if f, err = e.gather(ctx, mg); err != nil {
 			return e.fail(mg, err)
 		}
-		p := decide(mg, f, e.cfg, e.name)
-		if p.blocked() {
-			return connect.WithReason(errors.New(p.message), p.reason)
+		p, blocker := decide(mg, f, e.cfg, e.name)
+		if blocker != nil {
+			return blocker
 		}
 		var r kvSecret
 		if r, err = e.act(ctx, f.owner, p); err == nil {
@@ -130,44 +134,20 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	return err
 }
 
-// lock locks the KV secret, and returns the function that unlocks it. The key includes the address,
-// so that an unresponsive server does not block the same path on other servers.
+// lock locks the KV secret, and returns the function that unlocks it. OpenBao before 2.4 has no
+// check-and-set for metadata. The key includes the address, so that an unresponsive server does not
+// block the same path on other servers.
 func (e *external) lock() (unlock func()) {
-	return e.locks.lock(e.cfg.Server.Address + "/" + e.name)
-}
-
-// locks has a lock for each KV secret. OpenBao before 2.4 has no check-and-set for metadata.
-type locks struct {
-	mu    sync.Mutex
-	locks map[string]*lock
-}
-
-type lock struct {
-	sync.Mutex
-
-	users int
-}
-
-func newLocks() *locks { return &locks{locks: map[string]*lock{}} }
-
-// lock locks a KV secret, and returns the function that unlocks it.
-func (l *locks) lock(name string) (unlock func()) {
-	l.mu.Lock()
-	k, ok := l.locks[name]
-	if !ok {
-		k = &lock{}
-		l.locks[name] = k
-	}
-	k.users++
-	l.mu.Unlock()
-	k.Lock()
-
-	return func() {
-		k.Unlock()
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		if k.users--; k.users == 0 {
-			delete(l.locks, name)
+	key, unlocked := e.cfg.Server.Address+"/"+e.name, make(chan struct{})
+	for {
+		other, locked := e.locks.LoadOrStore(key, unlocked)
+		if !locked {
+			break
 		}
+		<-other.(chan struct{})
+	}
+	return func() {
+		e.locks.Delete(key)
+		close(unlocked)
 	}
 }

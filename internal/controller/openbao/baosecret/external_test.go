@@ -30,7 +30,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
-// newBaoSecret returns a BaoSecret with the identity self.
+// newBaoSecret returns a BaoSecret with the mark self.
 func newBaoSecret(mods ...func(*v1alpha1.BaoSecret)) *v1alpha1.BaoSecret {
 	s := &v1alpha1.BaoSecret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "orders", UID: "uid", Generation: 2}}
 	s.Spec.ManagementPolicies = xpv2.ManagementPolicies{xpv2.ManagementActionAll}
@@ -65,8 +65,8 @@ func newExternal(t *testing.T, c *openbao.Client, objects ...client.Object) *ext
 		}).Build()
 	return &external{
 		connector: &connector{
-			kube: kube, live: kube, secrets: connect.NewSecrets(kube, kube), owners: owner.NewResolver(kube), controlPlane: self.controlPlane,
-			recorder: event.NewNopRecorder(), locks: newLocks(),
+			kube: kube, live: kube, secrets: connect.NewSecrets(kube, kube), owners: owner.NewResolver(kube), controlPlane: self.ControlPlane,
+			recorder: event.NewNopRecorder(),
 		},
 		cfg:    &connect.OpenBaoConfig{Server: v1alpha1.ServerSpec{Address: "https://bao.example", Mount: "kv"}},
 		client: c, mount: "kv", path: "orders", name: "kv/orders",

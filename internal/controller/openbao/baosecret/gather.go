@@ -10,17 +10,19 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"k8s.io/apimachinery/pkg/types"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
 // facts are all data that decide needs.
 type facts struct {
-	owner    identity
+	owner    *ownership.Mark
 	kvSecret kvSecret
+	// canChange is true unless the KV secret belongs to another owner, and cannot be adopted.
+	canChange bool
 	// allowed is true if the provider config allows new KV secrets in the namespace.
 	allowed bool
 	// sources are the values from Secrets, by key.
@@ -52,7 +54,10 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, 
 	if f.kvSecret, err = e.read(ctx, recentVersion(mg)); err != nil || setup.OnlyObserves(mg) {
 		return f, err
 	}
-	if f.owner, err = e.owner(ctx, mg, f.kvSecret); err != nil {
+	if f.owner, err = e.desiredMark(ctx, mg); err != nil {
+		return nil, err
+	}
+	if f.canChange, err = e.canChange(ctx, f.owner, f.kvSecret.metadata); err != nil {
 		return nil, err
 	}
 	if f.kvSecret.metadata == nil && !wasCreated(mg) {
@@ -68,23 +73,6 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, 
 	}
 	f.rotationWritten, err = e.rotationWritten(ctx, mg.Spec.ForProvider, f.kvSecret)
 	return f, err
-}
-
-// owner returns the identity to store in the KV secret: the owning object, such as a composite, and
-// the holder, which is this BaoSecret.
-func (e *external) owner(ctx context.Context, mg *v1alpha1.BaoSecret, secret kvSecret) (identity, error) {
-	o, err := e.owners.Of(ctx, mg, v1alpha1.BaoSecretGroupVersionKind)
-	if err != nil {
-		return identity{}, err
-	}
-	id := identity{controlPlane: e.controlPlane, ownerUID: string(o.UID), owner: o.Namespace + "/" + o.Name, holder: string(mg.GetUID())}
-	retained := secret.metadata != nil && secret.metadata.CustomMetadata[tagRetained] != ""
-	allowed := len(commonv1alpha1.Adopted(e.cfg.Server.Adoptions, commonv1alpha1.AdoptionFromRetained)) > 0
-	if retained && allowed && o.Namespace != "" {
-		// A recreated namespace must not adopt the KV secrets that its predecessor left behind.
-		id.retainedSince, err = connect.NamespaceCreationTime(ctx, e.live, o.Namespace)
-	}
-	return id, err
 }
 
 var errNotText = errors.New("it is not valid UTF-8: base64-encode it")

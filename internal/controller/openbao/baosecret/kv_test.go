@@ -179,7 +179,14 @@ func (r *fakeKVSecret) version(query string) (int, any) {
 
 // tags returns the custom metadata of a KV secret of self, with changes.
 func tags(changes map[string]string) map[string]string {
-	return merge(&openbao.Metadata{CustomMetadata: self.tags()}, changes)
+	return merge(markTags(self), changes)
+}
+
+// merge returns tags with changes. An empty value removes a key.
+func merge(tags, changes map[string]string) map[string]string {
+	maps.Copy(tags, changes)
+	maps.DeleteFunc(tags, func(_, v string) bool { return v == "" })
+	return tags
 }
 
 // snapshot returns all KV secrets in a form that can be compared.

@@ -14,12 +14,25 @@ import (
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
-// self is the identity of newBaoSecret.
-var self = identity{controlPlane: "here", ownerUID: "uid", owner: "shop/orders", holder: "uid"}
+// Short names of the tags of a mark.
+const (
+	tagManagedBy    = openbao.TagManagedBy
+	tagControlPlane = openbao.TagControlPlane
+	tagOwnerUID     = openbao.TagOwnerUID
+	tagOwner        = openbao.TagOwner
+	tagHolder       = openbao.TagHolder
+	tagRetained     = openbao.TagRetained
+)
 
-func TestOwnershipOf(t *testing.T) {
+// self is the mark of newBaoSecret.
+var self = &ownership.Mark{ControlPlane: "here", UID: "uid", Namespace: "shop", Name: "orders", Holder: "uid"}
+
+func TestCanChange(t *testing.T) {
+	type result struct{ owns, canChange bool }
+	absent, owned, adoptable, conflicting := result{canChange: true}, result{owns: true, canChange: true}, result{canChange: true}, result{}
 	kvSecret := func(changes map[string]string) *openbao.Metadata {
 		return &openbao.Metadata{CustomMetadata: tags(changes)}
 	}
@@ -34,7 +47,7 @@ func TestOwnershipOf(t *testing.T) {
 	for name, tc := range map[string]struct {
 		metadata *openbao.Metadata
 		server   v1alpha1.ServerSpec
-		want     ownership
+		want     result
 	}{
 		"no KV secret":                       {nil, v1alpha1.ServerSpec{}, absent},
 		"no KV secret, adoption":             {nil, adopt("kv/orders", unregistered, "shop/orders"), absent},
@@ -63,8 +76,11 @@ func TestOwnershipOf(t *testing.T) {
 		"moved control plane without a name": {unmanaged, move(""), conflicting},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := ownershipOf(tc.metadata, "kv/orders", self, tc.server); got != tc.want {
-				t.Errorf("want %d, got %d", tc.want, got)
+			e := newExternal(t, nil)
+			e.cfg.Server = tc.server
+			canChange, err := e.canChange(t.Context(), self, tc.metadata)
+			if got := (result{self.SameOwner(recordedMark(tc.metadata)), canChange}); got != tc.want || err != nil {
+				t.Errorf("want %+v, got %+v and error %v", tc.want, got, err)
 			}
 		})
 	}
@@ -97,7 +113,7 @@ func TestAdoptRetained(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			k, c := newKV(t)
-			k.put("orders", merge(&openbao.Metadata{CustomMetadata: tags(predecessor)}, tc.tags), raw("user", `"shop"`, "pass", `"secret"`))
+			k.put("orders", merge(tags(predecessor), tc.tags), raw("user", `"shop"`, "pass", `"secret"`))
 			before := k.snapshot()
 			e := newExternal(t, c, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop", CreationTimestamp: metav1.NewTime(created.Add(tc.younger))}})
 			if !tc.forbidden {
@@ -119,7 +135,7 @@ func TestAdoptRetained(t *testing.T) {
 				return
 			}
 			r := k.kvSecrets["orders"]
-			if len(r.versions) != 1 || r.custom[tagOwnerUID] != self.ownerUID || r.custom[tagRetained] != "" {
+			if len(r.versions) != 1 || r.custom[tagOwnerUID] != self.UID || r.custom[tagRetained] != "" {
 				t.Errorf("the KV secret has %d versions and the metadata %v", len(r.versions), r.custom)
 			}
 		})
@@ -129,11 +145,14 @@ func TestAdoptRetained(t *testing.T) {
 // TestConflict verifies that the message has the owner and the entry for the provider config, unless
 // the KV secret is not managed by this provider.
 func TestConflict(t *testing.T) {
-	got := self.conflict(&openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other", tagOwner: "bank/ledger"})}, "kv/orders")
+	message := func(tags map[string]string) string {
+		return conflict(recordedMark(&openbao.Metadata{CustomMetadata: tags}), self, "kv/orders").Error()
+	}
+	got := message(tags(map[string]string{tagOwnerUID: "other", tagOwner: "bank/ledger"}))
 	if !strings.Contains(got, "bank/ledger (other)") || !strings.Contains(got, `- {"path":"kv/orders","from":"other","to":"shop/orders"}`) {
 		t.Errorf("the message has no owner or no entry: %s", got)
 	}
-	got = self.conflict(&openbao.Metadata{CustomMetadata: map[string]string{tagOwner: "shop/forged", tagOwnerUID: "forged"}}, "kv/orders")
+	got = message(map[string]string{tagOwner: "shop/forged", tagOwnerUID: "forged"})
 	if strings.Contains(got, "forged") || !strings.Contains(got, commonv1alpha1.AdoptionFromUnregistered) || !strings.Contains(got, `"kv/orders"`) {
 		t.Errorf("unexpected message for an unmanaged KV secret: %s", got)
 	}

@@ -9,6 +9,7 @@ import (
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
 // A rotation is a request for new values, and the version that has them. The custom metadata stores
@@ -59,13 +60,13 @@ type rotationPlan struct {
 
 // planRotation decides whether the generated values are replaced. alreadyWritten is true if an
 // interrupted rotation has written the new values.
-func planRotation(p v1alpha1.BaoSecretParameters, secret kvSecret, owner identity, alreadyWritten bool) rotationPlan {
+func planRotation(p v1alpha1.BaoSecretParameters, secret kvSecret, owner *ownership.Mark, alreadyWritten bool) rotationPlan {
 	plan := rotationPlan{before: map[string]string{}, after: map[string]string{}}
 	if p.Rotation == nil || requestsNothing(p.Rotation) {
 		return plan
 	}
 	last, hasLast := rotationOf(secret.metadata, tagRotated)
-	adoptedWithoutLeak := ownerChanged(secret.metadata, owner) && !commonv1alpha1.Later(p.Rotation.LeakedAt, last.LeakedAt)
+	adoptedWithoutLeak := ownerChanged(recordedMark(secret.metadata), owner) && !commonv1alpha1.Later(p.Rotation.LeakedAt, last.LeakedAt)
 	switch {
 	case hasLast && last.fulfils(p.Rotation):
 		plan.before[tagRotating] = "" // The request is fulfilled. Remove what an abandoned rotation has left.

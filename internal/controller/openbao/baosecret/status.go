@@ -33,14 +33,15 @@ func (e *external) reportStatus(mg *v1alpha1.BaoSecret, secret kvSecret) {
 			Access: e.cfg.Server.Access, Server: e.cfg.ExternalAddress(), Namespace: ptr.Deref(e.cfg.Server.Namespace, ""), CABundle: e.client.CABundle(),
 		},
 	}
-	if m := secret.metadata; m != nil {
-		if t := m.CustomMetadata; t[tagManagedBy] == managedBy {
-			namespace, name, _ := strings.Cut(t[tagOwner], "/")
-			o.RecordedOwner = commonv1alpha1.RecordedOwner{Namespace: namespace, Name: name, UID: t[tagOwnerUID], OtherCluster: t[tagControlPlane] != e.controlPlane}
+	recorded := recordedMark(secret.metadata)
+	if recorded != nil {
+		o.RecordedOwner = commonv1alpha1.RecordedOwner{
+			Namespace: recorded.Namespace, Name: recorded.Name, UID: recorded.UID, OtherCluster: recorded.ControlPlane != e.controlPlane,
 		}
-		if holds(mg, m) || setup.OnlyObserves(mg) {
-			reportContent(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, secret)
-		}
+	}
+	isHolder := recorded != nil && recorded.Holder == string(mg.GetUID())
+	if secret.metadata != nil && (isHolder || setup.OnlyObserves(mg)) {
+		reportContent(&o, mg.Status.AtProvider, mg.Spec.ForProvider.Data, secret)
 	}
 	mg.Status.AtProvider = o
 }
@@ -79,23 +80,21 @@ func dataURL(address, mount, path string) string {
 	return strings.TrimSuffix(address, "/") + "/v1/" + strings.Join(segments, "/")
 }
 
-// reportPlan sets the conditions after Observe. If an update is necessary, Update sets them.
-func (e *external) reportPlan(mg *v1alpha1.BaoSecret, p *plan) {
-	switch {
-	case p.blocked():
-		setup.Report(mg, e.recorder, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, p.reason, p.message))
-		setup.Mark(mg, setup.NotReady(p.reason, p.message))
-	case p.creates():
-		// After a failed create, fail has set Unknown with a reason. That stays until a create succeeds.
-		c := mg.GetCondition(v1alpha1.TypeKVSecretReady)
-		createFailed := c.Status == corev1.ConditionUnknown && c.Reason != ""
-		if !createFailed {
-			setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
-		}
-		setup.Mark(mg, xpv2.Creating())
-	case p.empty():
-		reportStored(mg)
+// reportBlocked sets the conditions for an error that blocks all writes.
+func (e *external) reportBlocked(mg *v1alpha1.BaoSecret, blocker error) {
+	reason := ReasonOf(blocker)
+	setup.Report(mg, e.recorder, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, reason, blocker.Error()))
+	setup.Mark(mg, setup.NotReady(reason, blocker.Error()))
+}
+
+func reportCreating(mg *v1alpha1.BaoSecret) {
+	// After a failed create, fail has set Unknown with a reason. That stays until a create succeeds.
+	c := mg.GetCondition(v1alpha1.TypeKVSecretReady)
+	createFailed := c.Status == corev1.ConditionUnknown && c.Reason != ""
+	if !createFailed {
+		setup.Mark(mg, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
 	}
+	setup.Mark(mg, xpv2.Creating())
 }
 
 func reportStored(mg *v1alpha1.BaoSecret) {

@@ -65,7 +65,7 @@ func TestStatusAccess(t *testing.T) {
 func TestStatusOwner(t *testing.T) {
 	_, c := newKV(t)
 	e, s := newExternal(t, c), newBaoSecret()
-	for controlPlane, other := range map[string]bool{self.controlPlane: false, "there": true} {
+	for controlPlane, other := range map[string]bool{self.ControlPlane: false, "there": true} {
 		want := commonv1alpha1.RecordedOwner{Namespace: "shop", Name: "orders", UID: "other", OtherCluster: other}
 		e.reportStatus(s, kvSecret{metadata: &openbao.Metadata{CustomMetadata: tags(map[string]string{tagOwnerUID: "other", tagControlPlane: controlPlane})}})
 		if got := s.Status.AtProvider.RecordedOwner; got != want {

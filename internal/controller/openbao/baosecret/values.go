@@ -23,8 +23,8 @@ type values struct {
 	current map[string]json.RawMessage
 	// sources are the values from Secrets, by key.
 	sources map[string]string
-	// lost are the generated keys that were removed from the KV secret.
-	lost []string
+	// generatedKeys are the hashes of the keys that had generated values.
+	generatedKeys []string
 	// rotate replaces all generated values.
 	rotate bool
 	// recreate replaces generated values that were lost.
@@ -83,7 +83,7 @@ func (v values) generated(i v1alpha1.DataItem) (string, error) {
 	if current != "" && !v.rotate {
 		return current, nil
 	}
-	hadValue := exists || slices.Contains(v.lost, i.Key)
+	hadValue := exists || slices.Contains(v.generatedKeys, keyHash(i.Key))
 	if hadValue && !v.rotate && !v.recreate {
 		err := fmt.Errorf("generated key %q was removed from the KV secret, or is not a string: restore an earlier version, rotate the KV secret, "+
 			"or ask an administrator to allow a new value with recreate in spec.adoptions of the provider config", i.Key)
@@ -109,19 +109,12 @@ func generatedKeys(items []v1alpha1.DataItem, data map[string]json.RawMessage) s
 	return strings.Join(hashes, " ")
 }
 
-// lostKeys returns the generated keys that were removed from the KV secret.
-func lostKeys(items []v1alpha1.DataItem, r kvSecret) []string {
-	if r.version() == 0 {
+// recordedKeys returns the hashes in tagGenerated. They do not apply to a KV secret without versions.
+func recordedKeys(secret kvSecret) []string {
+	if secret.version() == 0 {
 		return nil
 	}
-	hashes := strings.Fields(r.metadata.CustomMetadata[tagGenerated])
-	var lost []string
-	for _, i := range items {
-		if _, ok := r.data[i.Key]; !ok && i.Generate != nil && slices.Contains(hashes, keyHash(i.Key)) {
-			lost = append(lost, i.Key)
-		}
-	}
-	return lost
+	return strings.Fields(secret.metadata.CustomMetadata[tagGenerated])
 }
 
 // keyHash returns a six-character hash of a key's name.

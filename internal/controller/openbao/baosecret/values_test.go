@@ -92,11 +92,12 @@ func TestDesired(t *testing.T) {
 		"empty password":                {values: values{items: items{random("pass")}, current: raw("pass", `""`)}},
 		"password that is not a string": {values: values{items: items{random("pass")}, current: raw("pass", `{"v":"`+sentinel+`"}`)}},
 		"removed password": {values: values{items: items{random("second"), random("pass")}, current: raw("second", `"kept"`),
-			lost: []string{"pass"}}},
+			generatedKeys: []string{keyHash("pass")}}},
 		"empty password, rotation": {values{items: items{random("pass")}, current: raw("pass", `""`), rotate: true},
 			map[string]string{"pass": "generated"}, true},
 		"lost passwords, recreate": {
-			values{items: items{random("kept"), random("pass"), random("empty")}, current: raw("kept", `"kept"`, "empty", `""`), lost: []string{"pass"}, recreate: true},
+			values{items: items{random("kept"), random("pass"), random("empty")}, current: raw("kept", `"kept"`, "empty", `""`),
+				generatedKeys: []string{keyHash("pass")}, recreate: true},
 			map[string]string{"kept": `"kept"`, "pass": "generated", "empty": "generated"}, true,
 		},
 	} {
@@ -126,8 +127,8 @@ func TestGeneratedKeys(t *testing.T) {
 	items := []v1alpha1.DataItem{fixed("user", "shop"), random("pass"), random("new")}
 	hashes := generatedKeys(items, raw("user", `"shop"`, "pass", `"x"`))
 	r := kvSecret{metadata: &openbao.Metadata{CurrentVersion: 2, CustomMetadata: map[string]string{tagGenerated: hashes}}, data: raw("user", `"shop"`)}
-	if diff := cmp.Diff([]string{"pass"}, lostKeys(items, r)); diff != "" {
-		t.Errorf("lostKeys(...): -want, +got:\n%s", diff)
+	if diff := cmp.Diff([]string{keyHash("pass")}, recordedKeys(r)); diff != "" {
+		t.Errorf("recordedKeys(...): -want, +got:\n%s", diff)
 	}
 
 	items, long := nil, raw()
