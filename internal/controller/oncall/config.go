@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/connect"
@@ -61,10 +60,7 @@ func bootstrapVersion(kube client.Reader) func(context.Context, resource.Provide
 // watchBootstraps reconciles the configs that refer to a Bootstrap when it changes.
 func watchBootstraps(kube client.Reader) func(*builder.Builder) {
 	return func(b *builder.Builder) {
-		b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, o client.Object) []reconcile.Request {
-			return setup.ListKeys(ctx, kube, &v1alpha1.ProviderConfigList{},
-				client.InNamespace(o.GetNamespace()), client.MatchingFields{index.ConfigByBootstrap: o.GetName()})
-		}))
+		b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(setup.Referrers(kube, &v1alpha1.ProviderConfigList{}, index.ConfigByBootstrap)))
 	}
 }
 

@@ -65,8 +65,7 @@ func Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[*v1alpha1.Bootstrap] 
 // one whose credential it contains.
 func bootstrapsOfSecret(kube client.Reader, store *credential.Store) handler.MapFunc {
 	return func(ctx context.Context, s client.Object) []reconcile.Request {
-		rs := setup.ListKeys(ctx, kube, &v1alpha1.BootstrapList{},
-			client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BySecret: s.GetName()})
+		rs := setup.Referrers(kube, &v1alpha1.BootstrapList{}, index.BySecret)(ctx, s)
 		if kind, n, ok := store.OwnerOfSecret(s); ok && kind == v1alpha1.BootstrapKind {
 			rs = append(rs, reconcile.Request{NamespacedName: n})
 		}

@@ -17,7 +17,6 @@ import (
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
@@ -45,10 +44,7 @@ var Kind = child.Kind[*v1alpha1.Integration]{
 
 // Setup starts the controller of Integrations.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
-	writersOfSecret := func(ctx context.Context, s client.Object) []reconcile.Request {
-		return setup.ListKeys(ctx, mgr.GetClient(), &v1alpha1.IntegrationList{}, client.InNamespace(s.GetNamespace()),
-			client.MatchingFields{index.BySecret: s.GetName()})
-	}
+	writersOfSecret := setup.Referrers(mgr.GetClient(), &v1alpha1.IntegrationList{}, index.BySecret)
 	return child.Setup(mgr, o, Kind, setup.WatchSecrets(writersOfSecret))
 }
 

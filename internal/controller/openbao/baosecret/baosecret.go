@@ -62,7 +62,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 			connect.KindProviderConfig:        &v1alpha1.ProviderConfig{},
 			connect.KindClusterProviderConfig: &v1alpha1.ClusterProviderConfig{},
 		}),
-		setup.WatchSecrets(usersOf(kube)),
+		setup.WatchSecrets(setup.Referrers(kube, &v1alpha1.BaoSecretList{}, index.BySecret)),
 		watchRoles,
 	)
 }
@@ -75,17 +75,6 @@ func overdue(mg resource.Managed) bool {
 	}
 	r := s.Spec.ForProvider.Rotation
 	return r != nil && r.MaxAge != nil && time.Since(s.GeneratedTime()) > r.MaxAge.Duration
-}
-
-// usersOf returns the BaoSecrets with values from a Secret.
-func usersOf(kube client.Reader) handler.MapFunc {
-	return func(ctx context.Context, s client.Object) []reconcile.Request {
-		l := &v1alpha1.BaoSecretList{}
-		if err := kube.List(ctx, l, client.InNamespace(s.GetNamespace()), client.MatchingFields{index.BySecret: s.GetName()}); err != nil {
-			return nil
-		}
-		return setup.Keys(l.GetItems()...)
-	}
 }
 
 // watchRoles reconciles a BaoSecret when a PGDatabase or PGLogin that uses it is removed, because its

@@ -26,7 +26,6 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/connect"
-	"github.com/ryuvia/provider-terdut/internal/controller/index"
 	group "github.com/ryuvia/provider-terdut/internal/controller/postgresql"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/role"
 	"github.com/ryuvia/provider-terdut/internal/controller/postgresql/usage"
@@ -45,7 +44,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 		return fmt.Errorf("cannot register metrics of PGDatabases: %w", err)
 	}
 	c := &connector{role.NewConnector(mgr, o, v1alpha1.PGDatabaseGroupVersionKind), meter}
-	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGDatabase{}, &v1alpha1.PGDatabaseList{}, index.BySecret, index.ByBaoSecret))
+	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGDatabase{}, &v1alpha1.PGDatabaseList{}))
 }
 
 // NewReconciler returns the reconciler of PGDatabases for tests without a control plane.

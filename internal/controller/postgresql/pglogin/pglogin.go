@@ -14,6 +14,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	ctrlevent "sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -32,8 +33,9 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	if err := metrics.Registry.Register(role.OverdueMetric(c.Kube, v1alpha1.PGLoginKind, list)); err != nil {
 		return fmt.Errorf("cannot register metrics of PGLogins: %w", err)
 	}
-	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGLogin{}, list, index.BySecret, index.ByBaoSecret), func(b *builder.Builder) {
-		b.Watches(&v1alpha1.PGDatabase{}, c.EnqueueUsers(list, index.PGLoginByDatabase), builder.WithPredicates(predicate.Funcs{UpdateFunc: databaseChanged}))
+	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGLogin{}, list), func(b *builder.Builder) {
+		logins := handler.EnqueueRequestsFromMapFunc(setup.Referrers(c.Kube, list, index.PGLoginByDatabase))
+		b.Watches(&v1alpha1.PGDatabase{}, logins, builder.WithPredicates(predicate.Funcs{UpdateFunc: databaseChanged}))
 	})
 }
 
