@@ -30,8 +30,6 @@ type Commit struct {
 	Time time.Time
 	// Version of the release.
 	Version string
-	// Tagged is true if the version is a tag of the commit.
-	Tagged bool
 	// Dirty is true if the working tree has uncommitted changes.
 	Dirty bool
 }
@@ -55,18 +53,18 @@ func Head(ctx context.Context, dir string) (Commit, error) {
 		return Commit{}, fmt.Errorf("cannot parse time of commit: %w", err)
 	}
 	c := Commit{ID: id, Time: time.Unix(unix, 0).UTC(), Dirty: changes != ""}
-	c.Version, c.Tagged = version(strings.Fields(tags), strings.Fields(earlierTags), c.ID, c.Time)
+	c.Version = version(strings.Fields(tags), strings.Fields(earlierTags), c.ID, c.Time)
 	return c, nil
 }
 
 // version returns the highest tag of a commit. A commit without a tag gets a pre-release version
 // like the pseudo-versions of Go modules: higher than the previous tag and lower than the next one.
-func version(tags, earlierTags []string, id string, at time.Time) (v string, tagged bool) {
+func version(tags, earlierTags []string, id string, at time.Time) string {
 	if t := highest(tags); t != "" {
-		return t, true
+		return t
 	}
 	older := cmp.Or(highest(earlierTags), beforeFirst)
-	return module.PseudoVersion(semver.Major(older), older, at, id[:12]), false
+	return module.PseudoVersion(semver.Major(older), older, at, id[:12])
 }
 
 // highest returns the highest tag that is a complete semantic version, or "". It ignores tags with
@@ -92,21 +90,6 @@ func Export(ctx context.Context, dir, commit, to string) error {
 	}
 	_, err := outputOf(ctx, dir, env, "git", "-c", "core.autocrlf=false", "checkout-index", "--all", "--prefix="+to+string(filepath.Separator))
 	return err
-}
-
-// checkChangelog returns an error if the changelog has no section for a tagged release.
-func checkChangelog(source string, c Commit) error {
-	if !c.Tagged || semver.Prerelease(c.Version) != "" {
-		return nil
-	}
-	raw, err := os.ReadFile(filepath.Join(source, "CHANGELOG.md"))
-	if err != nil {
-		return fmt.Errorf("cannot read changelog: %w", err)
-	}
-	if heading := "\n## [" + strings.TrimPrefix(c.Version, "v") + "] - "; !bytes.Contains(raw, []byte(heading)) {
-		return fmt.Errorf("cannot release %s: CHANGELOG.md has no section that begins with %q", c.Version, strings.TrimSpace(heading))
-	}
-	return nil
 }
 
 // outputOf runs a program in a folder, with additional variables, and returns its trimmed output.

@@ -134,9 +134,6 @@ func (b *builder) build(ctx context.Context) error {
 	if err := Export(ctx, b.Source, b.commit.ID, b.checkout); err != nil {
 		return err
 	}
-	if err := checkChangelog(b.checkout, b.commit); err != nil {
-		return err
-	}
 	if err := os.Mkdir(b.out, 0o755); err != nil {
 		return fmt.Errorf("cannot create release folder: %w", err)
 	}
@@ -152,7 +149,7 @@ func (b *builder) build(ctx context.Context) error {
 			return err
 		}
 	}
-	manifests, err := Manifests(b.checkout, b.Registry, b.commit.Version, b.Packages)
+	files, err := Manifests(b.checkout, b.Registry, b.commit.Version, b.Packages)
 	if err != nil {
 		return err
 	}
@@ -160,8 +157,11 @@ func (b *builder) build(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	maps.Copy(manifests, renderFiles)
-	for name, content := range manifests {
+	maps.Copy(files, renderFiles)
+	if files["CHANGELOG.md"], err = os.ReadFile(filepath.Join(b.checkout, "CHANGELOG.md")); err != nil {
+		return fmt.Errorf("cannot read changelog: %w", err)
+	}
+	for name, content := range files {
 		if err := os.WriteFile(filepath.Join(b.out, name), content, 0o644); err != nil {
 			return err
 		}

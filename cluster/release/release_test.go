@@ -51,7 +51,7 @@ func smallRepository(t *testing.T) string {
 		"package/install/functions.yaml":               "kind: DeploymentRuntimeConfig\n",
 		"package/crds/hello.yaml":                      "kind: CustomResourceDefinition\n",
 		"package/install/teams.yaml":                   "kind: ClusterRole\n",
-		"CHANGELOG.md":                                 "# Changelog\n\n## [Unreleased]\n\n## [0.1.0] - 2026-01-02\n",
+		"CHANGELOG.md":                                 "# Changelog\n",
 	} {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -163,7 +163,7 @@ func TestBuild(t *testing.T) {
 		t.Errorf("sha256sum: %v\n%s", err, out)
 	}
 	wantFiles := []string{
-		"configuration-terdut.xpkg", "crds.yaml", "install.yaml", "kubectl-hello-linux-amd64", "kubectl-hello-linux-amd64.cdx.json",
+		"CHANGELOG.md", "configuration-terdut.xpkg", "crds.yaml", "install.yaml", "kubectl-hello-linux-amd64", "kubectl-hello-linux-amd64.cdx.json",
 		"kubectl-hello-windows-amd64.exe", "kubectl-hello-windows-amd64.exe.cdx.json", "provenance.json",
 		"provider-hello-linux-amd64.cdx.json", "provider-hello-linux-amd64.xpkg",
 		"provider-hello-linux-arm64.cdx.json", "provider-hello-linux-arm64.xpkg",
@@ -259,11 +259,6 @@ func TestBuildErrors(t *testing.T) {
 		spoil  func(t *testing.T, dir string)
 		want   string
 	}{
-		"NotDescribed": {
-			reason: "The changelog has no section for the tag.",
-			spoil:  func(t *testing.T, dir string) { t.Helper(); runGit(t, dir, "tag", "v0.2.0") },
-			want:   `CHANGELOG.md has no section that begins with "## [0.2.0] -"`,
-		},
 		"NotCompiled": {
 			reason: "A program does not compile.",
 			spoil: func(t *testing.T, dir string) {
