@@ -65,7 +65,7 @@ check: ## Check lint, go.mod, generated files, and builds for macOS and Windows
 
 .PHONY: package
 package: ## Build provider, functions and configurations as .xpkg in _output/
-	$(GO) run ./cluster/images/cmd/package -o _output
+	$(GO) run ./cluster/release/cmd/release --working-tree --platforms=linux/$$($(GO) env GOHOSTARCH) -o _output
 
 .PHONY: release
 release: ## Build a release in _output/release/VERSION; REGISTRY=host/path if clusters pull from a mirror

@@ -54,19 +54,17 @@ func Local(source string) *Builder {
 
 // Build returns the image of a package.
 func (b *Builder) Build(ctx context.Context, p Package) (v1.Image, error) {
-	img := empty.Image
+	cfg := &v1.ConfigFile{RootFS: v1.RootFS{Type: "layers"}, Config: v1.Config{Labels: map[string]string{}}}
+	var layers []mutate.Addendum
 	if p.Main != "" {
-		var err error
-		if img, err = b.program(ctx, p); err != nil {
+		layer, err := b.programLayer(ctx, p)
+		if err != nil {
 			return nil, err
 		}
+		layers = append(layers, mutate.Addendum{Layer: layer})
+		cfg.OS, cfg.Architecture = b.Platform.OS, b.Platform.Architecture
+		cfg.Config.User, cfg.Config.Entrypoint = user, []string{"/" + p.Name}
 	}
-	cfg, err := img.ConfigFile()
-	if err != nil {
-		return nil, fmt.Errorf("cannot read image config: %w", err)
-	}
-	config := cfg.DeepCopy().Config
-	config.Labels = map[string]string{}
 	for _, l := range []struct {
 		file, mark, root string
 		paths            []string
@@ -89,44 +87,27 @@ func (b *Builder) Build(ctx context.Context, p Package) (v1.Image, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot compute digest of layer: %w", err)
 		}
-		config.Labels[Annotation+":"+digest.String()] = l.mark
-		if img, err = mutate.AppendLayers(img, layer); err != nil {
-			return nil, fmt.Errorf("cannot add layer to image: %w", err)
-		}
+		cfg.Config.Labels[Annotation+":"+digest.String()] = l.mark
+		layers = append(layers, mutate.Addendum{Layer: layer, Annotations: map[string]string{Annotation: l.mark}})
 	}
-	if img, err = mutate.Config(img, config); err != nil {
+	img, err := mutate.ConfigFile(empty.Image, cfg)
+	if err != nil {
 		return nil, fmt.Errorf("cannot set image config: %w", err)
 	}
-	return Annotate(img)
+	return mutate.Append(img, layers...)
 }
 
-// Annotate returns the image with the layer annotations that its labels describe. An image that was
-// read from a package file needs this before it is pushed.
-func Annotate(img v1.Image) (v1.Image, error) {
-	cfg, err := img.ConfigFile()
+// WriteFile builds a package and writes it to a folder, as a file for `crossplane xpkg push`. It
+// creates the folder if necessary.
+func (b *Builder) WriteFile(ctx context.Context, p Package, dir string) (v1.Image, error) {
+	img, err := b.Build(ctx, p)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read image config: %w", err)
+		return nil, err
 	}
-	layers, err := img.Layers()
-	if err != nil {
-		return nil, fmt.Errorf("cannot read layers of image: %w", err)
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, fmt.Errorf("cannot create output folder: %w", err)
 	}
-	adds := make([]mutate.Addendum, len(layers))
-	for i, l := range layers {
-		digest, err := l.Digest()
-		if err != nil {
-			return nil, fmt.Errorf("cannot compute digest of layer: %w", err)
-		}
-		adds[i].Layer = l
-		if mark, ok := cfg.Config.Labels[Annotation+":"+digest.String()]; ok {
-			adds[i].Annotations = map[string]string{Annotation: mark}
-		}
-	}
-	out, err := mutate.Append(empty.Image, adds...)
-	if err != nil {
-		return nil, fmt.Errorf("cannot annotate layers: %w", err)
-	}
-	return mutate.ConfigFile(out, cfg)
+	return img, tarball.WriteToFile(filepath.Join(dir, p.FileName(b.Platform)), nil, img)
 }
 
 // Environment returns the variables with which programs are compiled for a platform. It fixes every
@@ -155,8 +136,8 @@ func (b *Builder) Binary(ctx context.Context, p Package) (string, error) {
 	return out, nil
 }
 
-// program returns an image that runs the package's program.
-func (b *Builder) program(ctx context.Context, p Package) (v1.Image, error) {
+// programLayer returns the layer with the package's program and the root certificates.
+func (b *Builder) programLayer(ctx context.Context, p Package) (v1.Layer, error) {
 	bin, err := b.Binary(ctx, p)
 	if err != nil {
 		return nil, err
@@ -165,19 +146,7 @@ func (b *Builder) program(ctx context.Context, p Package) (v1.Image, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read program: %w", err)
 	}
-	layer, err := newLayer(file{name: certificatesFile, mode: 0o444, content: certificates()}, file{name: p.Name, mode: 0o555, content: content})
-	if err != nil {
-		return nil, err
-	}
-	img, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{
-		OS: b.Platform.OS, Architecture: b.Platform.Architecture, Variant: b.Platform.Variant,
-		RootFS: v1.RootFS{Type: "layers"},
-		Config: v1.Config{User: user, Entrypoint: []string{"/" + p.Name}},
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot set image config: %w", err)
-	}
-	return mutate.AppendLayers(img, layer)
+	return newLayer(file{name: certificatesFile, mode: 0o444, content: certificates()}, file{name: p.Name, mode: 0o555, content: content})
 }
 
 // certificates returns the root certificates that Mozilla trusts, in PEM. They come from a Go

@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"fmt"
+	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -38,21 +39,17 @@ func Deploy(ctx context.Context, o Options, manifest string) error {
 	for _, architecture := range slices.Compact(slices.Sorted(strings.FieldsSeq(nodes))) {
 		o.Platforms = append(o.Platforms, v1.Platform{OS: "linux", Architecture: architecture})
 	}
-	dir, err := Build(ctx, o)
+	b := &builder{Options: o}
+	dir, err := b.run(ctx)
 	if err != nil {
 		return err
 	}
-	version := filepath.Base(dir)
 	for _, p := range o.Packages {
-		tag, err := name.NewTag(strings.TrimSuffix(o.Registry, "/") + "/" + p.Name + ":" + version)
+		tag, err := name.NewTag(path.Join(o.Registry, p.Name) + ":" + b.commit.Version)
 		if err != nil {
 			return fmt.Errorf("cannot name package %q: %w", p.Name, err)
 		}
-		a, err := o.artifact(dir, p)
-		if err != nil {
-			return fmt.Errorf("cannot read package %q: %w", p.Name, err)
-		}
-		if err := remote.Push(tag, a, remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)); err != nil {
+		if err := remote.Push(tag, b.artifacts[p.Name], remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)); err != nil {
 			return fmt.Errorf("cannot push %s: %w", tag, err)
 		}
 		o.report("Pushed %s", tag)

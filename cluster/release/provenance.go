@@ -8,14 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/google/go-containerregistry/pkg/v1/empty"
-	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/partial"
-	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
 	"github.com/ryuvia/provider-terdut/cluster/images"
-
-	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
 const (
@@ -33,17 +28,13 @@ func (b *builder) writeProvenance() error {
 	if err != nil {
 		return err
 	}
-	for _, p := range b.Packages {
-		a, err := b.artifact(b.out, p)
-		if err != nil {
-			return fmt.Errorf("cannot read package %q: %w", p.Name, err)
-		}
+	for name, a := range b.artifacts {
 		d, err := partial.Descriptor(a)
 		if err != nil {
-			return fmt.Errorf("cannot compute digest of package %q: %w", p.Name, err)
+			return fmt.Errorf("cannot compute digest of package %q: %w", name, err)
 		}
 		subjects = append(subjects, descriptor{
-			Name: images.Repository + "/" + p.Name, MediaType: string(d.MediaType), Digest: map[string]string{d.Digest.Algorithm: d.Digest.Hex},
+			Name: images.Repository + "/" + name, MediaType: string(d.MediaType), Digest: map[string]string{d.Digest.Algorithm: d.Digest.Hex},
 		})
 	}
 	slices.SortFunc(subjects, func(a, b descriptor) int { return cmp.Compare(a.Name, b.Name) })
@@ -73,32 +64,6 @@ func (b *builder) writeProvenance() error {
 			"runDetails": object{"builder": object{"id": documentation + "#builder"}},
 		},
 	})
-}
-
-// An artifact is an image or an index of images.
-type artifact interface {
-	partial.Describable
-	partial.WithRawManifest
-}
-
-// artifact reads the files of a package from a folder, and returns what `crossplane xpkg push` would
-// push: the image if there is one platform, and otherwise an index of all images.
-func (o *Options) artifact(dir string, p images.Package) (artifact, error) {
-	var index v1.ImageIndex = empty.Index
-	for _, platform := range o.platforms(p) {
-		img, err := tarball.ImageFromPath(filepath.Join(dir, p.FileName(platform)), nil)
-		if err != nil {
-			return nil, err
-		}
-		if img, err = images.Annotate(img); err != nil {
-			return nil, err
-		}
-		if len(o.platforms(p)) == 1 {
-			return img, nil
-		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &platform}})
-	}
-	return index, nil
 }
 
 // writeChecksums writes the checksums of all files in a folder, in the format of sha256sum.

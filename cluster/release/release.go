@@ -20,7 +20,9 @@ import (
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
-	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/partial"
 
 	"github.com/ryuvia/provider-terdut/cluster/images"
 
@@ -37,8 +39,7 @@ type Options struct {
 	// Platforms of the packages, in the order of their images in an index.
 	Platforms []v1.Platform
 	// Registry is the host and path from which clusters pull the packages, for example
-	// registry.example.org/mirror. The default is images.Repository. It changes only the install
-	// manifests and functions.yaml.
+	// images.Repository. It changes only the install manifests and functions.yaml.
 	Registry string
 	// Packages to build.
 	Packages []images.Package
@@ -71,7 +72,7 @@ func (o *Options) validate() error {
 	return nil
 }
 
-// A builder builds one release in a temporary folder.
+// A builder builds one release.
 type builder struct {
 	Options
 
@@ -80,23 +81,33 @@ type builder struct {
 	checkout, cache, out string
 	// goVersion compiled the programs. compile sets it, and writeProvenance reports it.
 	goVersion string
+	// artifacts are the packages as a registry stores them, by name.
+	artifacts map[string]artifact
+}
+
+// An artifact is an image or an index of images.
+type artifact interface {
+	partial.Describable
+	partial.WithRawManifest
 }
 
 // Build builds a release and returns its folder. A failed build leaves no folder.
 func Build(ctx context.Context, o Options) (string, error) {
-	if o.Registry == "" {
-		o.Registry = images.Repository
-	}
-	if err := o.validate(); err != nil {
+	return (&builder{Options: o}).run(ctx)
+}
+
+// run builds the release in a temporary folder, and renames that folder when it is complete.
+func (b *builder) run(ctx context.Context) (string, error) {
+	if err := b.validate(); err != nil {
 		return "", err
 	}
-	commit, err := Head(ctx, o.Source)
-	if err != nil {
+	var err error
+	if b.commit, err = Head(ctx, b.Source); err != nil {
 		return "", err
 	}
-	output, err := filepath.Abs(o.Output)
+	output, err := filepath.Abs(b.Output)
 	if err != nil {
-		return "", fmt.Errorf("cannot resolve folder %q: %w", o.Output, err)
+		return "", fmt.Errorf("cannot resolve folder %q: %w", b.Output, err)
 	}
 	if err := os.MkdirAll(output, 0o755); err != nil {
 		return "", fmt.Errorf("cannot create output folder: %w", err)
@@ -107,21 +118,15 @@ func Build(ctx context.Context, o Options) (string, error) {
 	}
 	defer os.RemoveAll(tmp) // Best effort.
 
-	b := &builder{
-		Options: o, commit: commit,
-		checkout: filepath.Join(tmp, "source"), cache: filepath.Join(tmp, "cache"), out: filepath.Join(tmp, commit.Version),
-	}
+	b.checkout, b.cache, b.out = filepath.Join(tmp, "source"), filepath.Join(tmp, "cache"), filepath.Join(tmp, "release")
 	if err := b.build(ctx); err != nil {
 		return "", err
 	}
-	final := filepath.Join(output, commit.Version)
+	final := filepath.Join(output, b.commit.Version)
 	if err := os.RemoveAll(final); err != nil {
 		return "", fmt.Errorf("cannot remove earlier release: %w", err)
 	}
-	if err := os.Rename(b.out, final); err != nil {
-		return "", fmt.Errorf("cannot rename release folder: %w", err)
-	}
-	return final, nil
+	return final, os.Rename(b.out, final)
 }
 
 // build writes all files of the release. Provenance and checksums come last, because they list the
@@ -137,12 +142,13 @@ func (b *builder) build(ctx context.Context) error {
 	if err := os.Mkdir(b.out, 0o755); err != nil {
 		return fmt.Errorf("cannot create release folder: %w", err)
 	}
+	b.artifacts = map[string]artifact{}
 	for _, p := range b.Packages {
-		for _, platform := range b.platforms(p) {
-			if err := b.writePackage(ctx, p, platform); err != nil {
-				return err
-			}
+		a, err := b.writePackage(ctx, p)
+		if err != nil {
+			return err
 		}
+		b.artifacts[p.Name] = a
 	}
 	for _, platform := range b.PluginPlatforms {
 		if err := b.writePlugin(ctx, platform); err != nil {
@@ -172,14 +178,6 @@ func (b *builder) build(ctx context.Context) error {
 	return writeChecksums(b.out)
 }
 
-// platforms returns the platforms of a package. One without a program is built once.
-func (o *Options) platforms(p images.Package) []v1.Platform {
-	if p.Main == "" {
-		return o.Platforms[:1]
-	}
-	return o.Platforms
-}
-
 // pluginName returns the name of the plugin's file for a platform.
 func (o *Options) pluginName(platform v1.Platform) string {
 	name := fmt.Sprintf("%s-%s-%s", o.Plugin.Name, platform.OS, platform.Architecture)
@@ -189,33 +187,41 @@ func (o *Options) pluginName(platform v1.Platform) string {
 	return name
 }
 
-// writePackage writes the file of a package and the bill of materials of its program.
-func (b *builder) writePackage(ctx context.Context, p images.Package, platform v1.Platform) error {
-	img, err := b.imageBuilder(platform).Build(ctx, p)
-	if err != nil {
-		return err
+// writePackage writes the files of a package, and a bill of materials for each of its programs. It
+// returns what `crossplane xpkg push` would push: the image if there is one file, and otherwise an
+// index of all images.
+func (b *builder) writePackage(ctx context.Context, p images.Package) (artifact, error) {
+	var index v1.ImageIndex = empty.Index
+	for _, platform := range b.Platforms {
+		img, err := b.imageBuilder(platform).WriteFile(ctx, p, b.out)
+		if err != nil {
+			return nil, err
+		}
+		file := p.FileName(platform)
+		b.report("%s", file)
+		if p.Main == "" {
+			return img, nil // A package without a program is the same for all platforms.
+		}
+		if _, err := b.compile(ctx, p, platform, strings.TrimSuffix(file, ".xpkg")); err != nil {
+			return nil, err
+		}
+		if len(b.Platforms) == 1 {
+			return img, nil
+		}
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &platform}})
 	}
-	file := filepath.Join(b.out, p.FileName(platform))
-	if err := tarball.WriteToFile(file, nil, img); err != nil {
-		return fmt.Errorf("cannot write package file: %w", err)
-	}
-	b.report("%s", filepath.Base(file))
-	if p.Main == "" {
-		return nil
-	}
-	_, err = b.compile(ctx, p, platform, strings.TrimSuffix(file, ".xpkg"))
-	return err
+	return index, nil
 }
 
 // writePlugin writes the kubectl plugin for a platform, and its bill of materials.
 func (b *builder) writePlugin(ctx context.Context, platform v1.Platform) error {
-	file := filepath.Join(b.out, b.pluginName(platform))
+	file := b.pluginName(platform)
 	bin, err := b.compile(ctx, b.Plugin, platform, file)
 	if err != nil {
 		return err
 	}
-	b.report("%s", filepath.Base(file))
-	return os.Rename(bin, file)
+	b.report("%s", file)
+	return os.Rename(bin, filepath.Join(b.out, file))
 }
 
 func (b *builder) imageBuilder(platform v1.Platform) *images.Builder {
@@ -244,7 +250,7 @@ func (b *builder) compile(ctx context.Context, p images.Package, platform v1.Pla
 	if err != nil {
 		return "", fmt.Errorf("cannot list modules of %s: %w", p.Name, err)
 	}
-	return bin, writeJSON(file+".cdx.json", bom)
+	return bin, writeJSON(filepath.Join(b.out, file+".cdx.json"), bom)
 }
 
 func (o *Options) report(format string, args ...any) {

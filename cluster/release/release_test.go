@@ -80,7 +80,7 @@ func runGit(t *testing.T, dir string, args ...string) {
 func buildSmall(t *testing.T, dir, output string) string {
 	t.Helper()
 	out, err := Build(t.Context(), Options{
-		Source: dir, Output: output, Platforms: []v1.Platform{amd64, arm64}, Packages: small, Progress: io.Discard,
+		Source: dir, Output: output, Registry: images.Repository, Platforms: []v1.Platform{amd64, arm64}, Packages: small, Progress: io.Discard,
 		Plugin: smallPlugin, PluginPlatforms: []v1.Platform{amd64, {OS: "windows", Architecture: "amd64"}},
 	})
 	if err != nil {
@@ -283,7 +283,9 @@ func TestBuildErrors(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir, output := smallRepository(t), t.TempDir()
 			tc.spoil(t, dir)
-			_, err := Build(t.Context(), Options{Source: dir, Output: output, Platforms: []v1.Platform{host}, Packages: small, Progress: io.Discard})
+			_, err := Build(t.Context(), Options{
+				Source: dir, Output: output, Registry: images.Repository, Platforms: []v1.Platform{host}, Packages: small, Progress: io.Discard,
+			})
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("\n%s\nBuild(...): want an error with %q, got %v", tc.reason, tc.want, err)
 			}

@@ -21,9 +21,6 @@ func billOfMaterials(p images.Package, c Commit, info *debug.BuildInfo, sha256 s
 		if m.Replace != nil {
 			m = m.Replace
 		}
-		if strings.HasPrefix(m.Path, "./internal/") {
-			continue // A folder of this repository.
-		}
 		if m.Sum == "" {
 			return nil, fmt.Errorf("module %s has no checksum: it comes from a folder and not from a module proxy", m.Path)
 		}

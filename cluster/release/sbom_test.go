@@ -36,7 +36,6 @@ func TestBillOfMaterials(t *testing.T) {
 		Deps: []*debug.Module{
 			{Path: "example.org/Zebra", Version: "v2.0.0+incompatible", Sum: "h1:z="},
 			{Path: "example.org/old", Version: "v1.0.0", Replace: &debug.Module{Path: "example.org/fork", Version: "v1.0.1", Sum: "h1:f="}},
-			{Path: "example.org/ours", Version: "v0.0.0", Replace: &debug.Module{Path: "./internal/ours", Version: "(devel)"}},
 		},
 		Settings: []debug.BuildSetting{{Key: "CGO_ENABLED", Value: "0"}, {Key: "GOARCH", Value: "arm64"}, {Key: "GOOS", Value: "linux"}},
 	}

@@ -1,4 +1,5 @@
 // Command release builds the files of a release. With --deploy it also installs them in a cluster.
+// With --working-tree it builds only the packages, and includes uncommitted changes.
 package main
 
 import (
@@ -6,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -23,12 +25,16 @@ type CLI struct {
 	Platforms       []string `default:"linux/amd64,linux/arm64" help:"Platforms of the packages."`
 	PluginPlatforms []string `default:"linux/amd64,linux/arm64,darwin/amd64,darwin/arm64,windows/amd64" help:"Platforms of the kubectl plugin."`
 	Registry        string   `default:"${registry}" help:"Host and path from which clusters pull the packages."`
-	Deploy          bool     `help:"Build for kubectl's current cluster, push to the registry, and apply the install manifest."`
+	WorkingTree     bool     `help:"Build only the packages, from the working tree, directly in the output folder." xor:"mode"`
+	Deploy          bool     `help:"Build for kubectl's current cluster, push to the registry, and apply the install manifest." xor:"mode"`
 	Manifest        string   `default:"install.yaml" enum:"install.yaml,install-databases.yaml,install-claims.yaml" help:"Install manifest for --deploy."`
 }
 
 // Run builds the release.
 func (c *CLI) Run(ctx context.Context) error {
+	if c.WorkingTree {
+		return c.writePackages(ctx)
+	}
 	o := release.Options{
 		Source: c.Source, Output: c.Output, Registry: c.Registry, Progress: os.Stdout,
 		Packages: images.Packages(), Platforms: platforms(c.Platforms),
@@ -42,6 +48,20 @@ func (c *CLI) Run(ctx context.Context) error {
 		return err
 	}
 	fmt.Println(dir)
+	return nil
+}
+
+// writePackages writes the package files of the working tree.
+func (c *CLI) writePackages(ctx context.Context) error {
+	for _, platform := range platforms(c.Platforms) {
+		b := &images.Builder{Source: c.Source, Cache: c.Output, Platform: platform}
+		for _, p := range images.Packages() {
+			if _, err := b.WriteFile(ctx, p, c.Output); err != nil {
+				return err
+			}
+			fmt.Println(filepath.Join(c.Output, p.FileName(platform)))
+		}
+	}
 	return nil
 }
 
