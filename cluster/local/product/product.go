@@ -203,20 +203,17 @@ func (p *Product) startControllers(standIn string) error {
 	if p.Servers, err = servers.Setup(mgr, servers.Options{Binary: standIn, Dir: filepath.Join(p.Plane.Dir, "servers"), Logs: p.Plane.Logs}); err != nil {
 		return err
 	}
-	function := packageruntime.Package{Args: p.options.FunctionArgs}
-	if p.Runtime, err = packageruntime.Setup(ctx, mgr, packageruntime.Options{
+	if p.Runtime, err = packageruntime.Setup(mgr, packageruntime.Options{
 		Namespace: local.SystemNamespace,
 		Dir:       filepath.Join(p.Plane.Dir, "packages"),
 		Logs:      p.Plane.Logs,
 		ProviderKubeconfig: func(ctx context.Context, pkg string) (string, error) {
 			return p.Plane.ServiceAccountKubeconfig(ctx, local.SystemNamespace, pkg, p.options.ProviderConfig)
 		},
-		Packages: map[string]packageruntime.Package{
-			// The proxy resolves the names of on-call servers. Go never uses a proxy for loopback
-			// addresses.
-			Provider:       {Args: p.options.ProviderArgs, Env: []string{"HTTP_PROXY=" + p.Servers.ProxyURL().String()}},
-			FunctionTenant: function, FunctionTerdutServer: function, FunctionContract: function,
-		},
+		// The proxy resolves the names of on-call servers. Go never uses a proxy for loopback addresses.
+		ProviderProxy: p.Servers.ProxyURL().String(),
+		ProviderArgs:  p.options.ProviderArgs,
+		FunctionArgs:  p.options.FunctionArgs,
 	}); err != nil {
 		return err
 	}

@@ -34,34 +34,16 @@ const (
 	validity = 10 * 365 * 24 * time.Hour
 )
 
-// certificates are the folders with a package's certificates. In a cluster they would be Secret
-// volumes.
-type certificates struct{ server, client string }
-
-// ensureCertificates creates the TLS Secrets of a package, sets their names in the status of the
-// revision, and writes them to folders. The names are those that Crossplane's own runtime uses.
-func (r *reconciler) ensureCertificates(ctx context.Context, pr pkgv1.PackageRevisionWithRuntime) (*certificates, error) {
-	parent := pr.GetLabels()[pkgv1.LabelParentPackage]
-	serverSecret := pkgv1.GetSecretNameWithSuffix(parent, pkgv1.TLSServerSecretNameSuffix)
-	clientSecret := pkgv1.GetSecretNameWithSuffix(parent, pkgv1.TLSClientSecretNameSuffix)
-	dir := filepath.Join(r.runtime.o.Dir, "tls")
-	for _, name := range []string{*serverSecret, *clientSecret} {
-		if err := r.ensureCertificate(ctx, pr, name, filepath.Join(dir, name)); err != nil {
-			return nil, fmt.Errorf("cannot create TLS Secret %q: %w", name, err)
-		}
-	}
-	pr.SetObservedTLSServerSecretName(serverSecret)
-	pr.SetObservedTLSClientSecretName(clientSecret)
-	return &certificates{server: filepath.Join(dir, *serverSecret), client: filepath.Join(dir, *clientSecret)}, nil
-}
-
-// ensureCertificate creates a TLS Secret and writes its data to a folder.
-func (r *reconciler) ensureCertificate(ctx context.Context, pr pkgv1.PackageRevisionWithRuntime, name, dir string) error {
-	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.runtime.o.Namespace, Name: name}}
+// ensureCertificate creates the TLS Secret of a package, with the name that Crossplane's own runtime
+// uses, and sets that name in the status of the revision. It writes the Secret to a folder as a
+// volume would, and returns the folder.
+func (r *reconciler) ensureCertificate(ctx context.Context, pr revision) (string, error) {
+	name := pkgv1.GetSecretNameWithSuffix(pr.GetLabels()[pkgv1.LabelParentPackage], pkgv1.TLSServerSecretNameSuffix)
+	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.o.Namespace, Name: *name}}
 	if _, err := controllerutil.CreateOrUpdate(ctx, r.client, s, func() error {
 		if len(s.Data[corev1.TLSCertKey]) == 0 {
 			ca := &corev1.Secret{}
-			if err := r.client.Get(ctx, client.ObjectKey{Namespace: r.runtime.o.Namespace, Name: caSecret}, ca); err != nil {
+			if err := r.client.Get(ctx, client.ObjectKey{Namespace: r.o.Namespace, Name: caSecret}, ca); err != nil {
 				return fmt.Errorf("cannot get certificate authority: %w", err)
 			}
 			var err error
@@ -71,12 +53,14 @@ func (r *reconciler) ensureCertificate(ctx context.Context, pr pkgv1.PackageRevi
 		}
 		return controllerutil.SetOwnerReference(pr, s, r.client.Scheme())
 	}); err != nil {
-		return err
+		return "", err
 	}
-	return process.WriteFiles(dir, s.Data)
+	pr.SetObservedTLSServerSecretName(name)
+	dir := filepath.Join(r.o.Dir, "tls", *name)
+	return dir, process.WriteFiles(dir, s.Data)
 }
 
-// sign returns the data of a TLS Secret with a new key and a certificate for servers and clients.
+// sign returns the data of a TLS Secret with a new key and a certificate for a server.
 func sign(authority map[string][]byte, name string) (map[string][]byte, error) {
 	ca, err := tls.X509KeyPair(authority[corev1.TLSCertKey], authority[corev1.TLSPrivateKeyKey])
 	if err != nil {
@@ -96,7 +80,7 @@ func sign(authority map[string][]byte, name string) (map[string][]byte, error) {
 		Subject:   pkix.Name{CommonName: "Crossplane"},
 		NotBefore: now, NotAfter: now.Add(validity),
 		KeyUsage:              x509.KeyUsageDigitalSignature,
-		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 		BasicConstraintsValid: true,
 		DNSNames:              []string{"localhost", name},
 		IPAddresses:           []net.IP{net.IPv4(127, 0, 0, 1)},

@@ -17,16 +17,9 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// A program is the command in a package's image.
-type program struct {
-	path string
-	args []string
-	env  []string
-}
-
-// fetch extracts the program of a package's image to a folder, which must be used only for this
-// image. It extracts no other files, and the program will run as the user of this process.
-func fetch(ctx context.Context, ref, dir string) (*program, error) {
+// fetch extracts the program of a package's image to a folder, and returns the command that runs it.
+// It extracts no other files.
+func fetch(ctx context.Context, ref, dir string) ([]string, error) {
 	img, err := crane.Pull(ref, crane.WithContext(ctx))
 	if err != nil {
 		return nil, fmt.Errorf("cannot pull package: %w", err)
@@ -39,18 +32,14 @@ func fetch(ctx context.Context, ref, dir string) (*program, error) {
 	if len(command) == 0 {
 		return nil, errors.New("cannot run package: its image has no entrypoint")
 	}
-	p := &program{path: filepath.Join(dir, filepath.Base(command[0])), args: command[1:], env: cfg.Config.Env}
-	if _, err := os.Stat(p.path); err == nil {
-		return p, nil // An earlier start has extracted it.
-	}
-	if err := extract(img, command[0], p.path); err != nil {
+	program := filepath.Join(dir, filepath.Base(command[0]))
+	if err := extract(img, command[0], program); err != nil {
 		return nil, fmt.Errorf("cannot extract %s from image: %w", command[0], err)
 	}
-	return p, nil
+	return append([]string{program}, command[1:]...), nil
 }
 
-// extract writes a file of an image to an executable file. An interrupted call leaves no incomplete
-// file.
+// extract writes a file of an image to an executable file.
 func extract(img v1.Image, file, path string) error {
 	rc := mutate.Extract(img)
 	defer rc.Close() // It is only read.
@@ -66,17 +55,10 @@ func extract(img v1.Image, file, path string) error {
 		if h.Name != strings.TrimPrefix(file, "/") {
 			continue
 		}
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return err
-		}
-		f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o755)
+		content, err := io.ReadAll(tr)
 		if err != nil {
 			return err
 		}
-		_, err = io.CopyN(f, tr, h.Size)
-		if err := errors.Join(err, f.Close()); err != nil {
-			return err
-		}
-		return os.Rename(path+".new", path)
+		return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o755))
 	}
 }

@@ -2,7 +2,7 @@
 //
 // It is an external package runtime: Crossplane, started with --package-runtime=External, fetches
 // and unpacks packages but does not run them. For each active revision of a Provider or Function,
-// this package signs certificates with Crossplane's certificate authority, runs the program in the
+// this package signs a certificate with Crossplane's certificate authority, runs the program in the
 // package's image, and reports both in the status of the revision.
 package runtime
 
@@ -12,10 +12,10 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
+	"k8s.io/client-go/util/flowcontrol"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
@@ -34,42 +34,36 @@ type Options struct {
 	// ProviderKubeconfig returns the path of a provider's kubeconfig. It is called before each
 	// start.
 	ProviderKubeconfig func(ctx context.Context, pkg string) (string, error)
-	// Packages has additional settings by the last part of the package's repository, for example
-	// "provider-terdut".
-	Packages map[string]Package
-}
-
-// A Package has additional settings for the process of a package.
-type Package struct {
-	// Args follow the flags of the runtime and override them.
-	Args []string
-	// Env has entries NAME=value, which override the variables of the runtime.
-	Env []string
+	// ProviderProxy is the URL of the HTTP proxy of providers.
+	ProviderProxy string
+	// ProviderArgs and FunctionArgs are additional flags.
+	ProviderArgs, FunctionArgs []string
 }
 
 // A Runtime runs packages until it is stopped.
 type Runtime struct {
 	o Options
+	// backOff delays the restart of a process that crashed soon after its start, by name of the revision.
+	backOff *flowcontrol.Backoff
 
 	mu        sync.Mutex
-	instances map[string]*instance // By kind and name of the revision.
+	instances map[string]Instance // By name of the revision. Their process can have ended.
 }
 
-// Setup adds a runtime to a manager. The context must end when the manager stops. Later failures are
-// reported in the condition RuntimeHealthy of a revision.
-func Setup(ctx context.Context, mgr ctrl.Manager, o Options) (*Runtime, error) {
-	r := &Runtime{o: o, instances: map[string]*instance{}}
-	for kind, newRevision := range map[string]func() pkgv1.PackageRevisionWithRuntime{
-		"provider": func() pkgv1.PackageRevisionWithRuntime { return &pkgv1.ProviderRevision{} },
-		"function": func() pkgv1.PackageRevisionWithRuntime { return &pkgv1.FunctionRevision{} },
+// Setup adds a runtime to a manager. Later failures are reported in the condition RuntimeHealthy of
+// a revision.
+func Setup(mgr ctrl.Manager, o Options) (*Runtime, error) {
+	r := &Runtime{o: o, backOff: flowcontrol.NewBackOff(time.Second, 30*time.Second), instances: map[string]Instance{}}
+	for _, newRevision := range []func() revision{
+		func() revision { return &pkgv1.ProviderRevision{} },
+		func() revision { return &pkgv1.FunctionRevision{} },
 	} {
-		ended := make(chan event.GenericEvent)
-		rec := &reconciler{kind: kind, newRevision: newRevision, client: mgr.GetClient(), runtime: r, ended: ended, stopped: ctx.Done()}
-		if err := ctrl.NewControllerManagedBy(mgr).
-			Named(kind).
-			For(newRevision()).
-			WatchesRawSource(source.Channel(ended, &handler.EnqueueRequestForObject{})).
-			Complete(rec); err != nil {
+		rec := &reconciler{Runtime: r, newRevision: newRevision, client: mgr.GetClient()}
+		setQueue := source.Func(func(_ context.Context, q queue) error {
+			rec.queue = q
+			return nil
+		})
+		if err := ctrl.NewControllerManagedBy(mgr).For(newRevision()).WatchesRawSource(setQueue).Complete(rec); err != nil {
 			return nil, fmt.Errorf("cannot create package runtime: %w", err)
 		}
 	}
@@ -78,22 +72,16 @@ func Setup(ctx context.Context, mgr ctrl.Manager, o Options) (*Runtime, error) {
 
 // Stop stops all packages, after the manager has stopped. It may be called more than once.
 func (r *Runtime) Stop() {
-	r.mu.Lock()
-	all := r.instances
-	r.instances = nil
-	r.mu.Unlock()
 	var wg sync.WaitGroup
-	for _, i := range all {
-		if i.proc != nil {
-			wg.Go(i.proc.Stop)
-		}
+	for _, i := range r.Instances() {
+		wg.Go(i.proc.Stop)
 	}
 	wg.Wait()
 }
 
 // An Instance is a running package.
 type Instance struct {
-	// Package is the last part of the package's repository.
+	// Package is the last part of the package's repository, for example provider-terdut.
 	Package string
 	// Revision is the name of the package revision.
 	Revision string
@@ -103,6 +91,9 @@ type Instance struct {
 	MetricsAddress, HealthAddress string
 	// Address, host and port, is where a function serves requests.
 	Address string
+
+	command []string // The extracted program and its arguments.
+	proc    *process.Process
 }
 
 // Instances returns the running packages, ordered by package and revision.
@@ -111,8 +102,8 @@ func (r *Runtime) Instances() []Instance {
 	defer r.mu.Unlock()
 	var out []Instance
 	for _, i := range r.instances {
-		if i.running() {
-			out = append(out, i.info)
+		if !i.proc.Ended() {
+			out = append(out, i)
 		}
 	}
 	slices.SortFunc(out, func(a, b Instance) int {
@@ -142,20 +133,13 @@ func (r *Runtime) Restart(ctx context.Context, pkg string) error {
 // end calls stop for the running processes of a package and returns when they have ended. The
 // reconciler then starts new processes.
 func (r *Runtime) end(pkg string, stop func(*process.Process)) error {
-	r.mu.Lock()
-	var running []*process.Process
-	for _, i := range r.instances {
-		if i.running() && i.info.Package == pkg {
-			running = append(running, i.proc)
-			i.restarts = 0 // This is not a crash, so the next start needs no pause.
-		}
-	}
-	r.mu.Unlock()
+	running := slices.DeleteFunc(r.Instances(), func(i Instance) bool { return i.Package != pkg })
 	if len(running) == 0 {
 		return fmt.Errorf("package %q is not running", pkg)
 	}
-	for _, p := range running {
-		stop(p)
+	for _, i := range running {
+		r.backOff.Reset(i.Revision) // This is not a crash, so the next start needs no pause.
+		stop(i.proc)
 	}
 	return nil
 }

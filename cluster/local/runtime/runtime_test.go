@@ -16,51 +16,19 @@ import (
 	kruntime "k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	certutil "k8s.io/client-go/util/cert"
+	"k8s.io/client-go/util/flowcontrol"
+	"k8s.io/client-go/util/workqueue"
+	testingclock "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/packages"
-	"github.com/ryuvia/provider-terdut/cluster/local/process"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
-
-// TestBackOff verifies the pauses between the restarts of a process that crashes.
-func TestBackOff(t *testing.T) {
-	i := &instance{}
-	run := func() {
-		p, err := process.Start(process.Spec{Name: "true", Path: "/bin/true", LogFile: filepath.Join(t.TempDir(), "log")})
-		if err != nil {
-			t.Fatal(err)
-		}
-		<-p.Done()
-		i.proc, i.started = p, time.Now()
-	}
-	cases := []struct {
-		reason string
-		ago    time.Duration
-		wait   bool
-	}{
-		{reason: "The first restart is immediate."},
-		{reason: "The second restart has to wait.", wait: true},
-		{reason: "The second restart is possible after a second.", ago: 1100 * time.Millisecond},
-		{reason: "The next pause is longer.", ago: 1500 * time.Millisecond, wait: true},
-		{reason: "After a long run, the restart is immediate again.", ago: 2 * time.Minute},
-	}
-	if wait := i.backOff(time.Now()); wait != 0 {
-		t.Errorf("backOff(...) before the first start: want 0, got %s", wait)
-	}
-	for _, tc := range cases {
-		run()
-		if wait := i.backOff(i.started.Add(tc.ago)); (wait > 0) != tc.wait {
-			t.Errorf("\n%s\nbackOff(...): got %s", tc.reason, wait)
-		}
-	}
-}
 
 func TestExtract(t *testing.T) {
 	lower, err := crane.Layer(map[string][]byte{"usr/bin/tool": []byte("old"), "usr/bin/other": []byte("other")})
@@ -104,7 +72,7 @@ func TestExtract(t *testing.T) {
 }
 
 // TestReconcile verifies that a provider runs as soon as its objects are installed, restarts after
-// a crash with the same ports, and stops with its revision.
+// a crash with the same ports, pauses between crashes, and stops with its revision.
 func TestReconcile(t *testing.T) {
 	ctx := t.Context()
 	registry, err := packages.Start(t.TempDir())
@@ -143,14 +111,16 @@ func TestReconcile(t *testing.T) {
 	pr.SetDesiredState(pkgv1.PackageRevisionActive)
 	kube := fake.NewClientBuilder().WithScheme(scheme).WithObjects(ca, pr).WithStatusSubresource(pr).Build()
 	dir := t.TempDir()
-	r := &Runtime{instances: map[string]*instance{}, o: Options{
+	clock := testingclock.NewFakeClock(time.Now())
+	r := &Runtime{instances: map[string]Instance{}, backOff: flowcontrol.NewFakeBackOff(time.Second, 30*time.Second, clock), o: Options{
 		Namespace: "crossplane-system", Dir: dir, Logs: dir, ProviderKubeconfig: func(context.Context, string) (string, error) { return "", nil },
 	}}
 	t.Cleanup(r.Stop)
 	rec := &reconciler{
-		kind: "provider", newRevision: func() pkgv1.PackageRevisionWithRuntime { return &pkgv1.ProviderRevision{} },
-		client: kube, runtime: r, ended: make(chan event.GenericEvent, 10), stopped: ctx.Done(),
+		Runtime: r, newRevision: func() revision { return &pkgv1.ProviderRevision{} }, client: kube,
+		queue: workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]()),
 	}
+	t.Cleanup(rec.queue.ShutDown)
 	reconciled := func() []Instance {
 		t.Helper()
 		_, err := rec.Reconcile(ctx, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(pr)})
@@ -179,9 +149,29 @@ func TestReconcile(t *testing.T) {
 	if err := r.Kill("provider-sleep"); err != nil {
 		t.Fatal(err)
 	}
+	if req, _ := rec.queue.Get(); req.Name != pr.Name {
+		t.Errorf("the end of the process enqueues %q, want %q", req.Name, pr.Name)
+	}
 	second := reconciled()
 	if len(second) != 1 || second[0].PID == first[0].PID || second[0].MetricsAddress != first[0].MetricsAddress {
-		t.Errorf("after a crash: got %v, before %v", second, first)
+		t.Fatalf("after Kill: got %v, before %v", second, first)
+	}
+	for _, pause := range []time.Duration{time.Second, 2 * time.Second, 4 * time.Second, 8 * time.Second} {
+		r.Instances()[0].proc.Kill()
+		clock.Step(pause / 2)
+		if got := reconciled(); len(got) != 0 {
+			t.Fatalf("during the back-off of %s: got %v", pause, got)
+		}
+		clock.Step(pause / 2)
+		got := reconciled()
+		if wantNewPorts := pause == 8*time.Second; len(got) != 1 || (got[0].MetricsAddress != first[0].MetricsAddress) != wantNewPorts {
+			t.Fatalf("after the back-off of %s: want new ports %t, got %v, before %v", pause, wantNewPorts, got, first)
+		}
+	}
+	clock.Step(2 * time.Minute)
+	r.Instances()[0].proc.Kill()
+	if got := reconciled(); len(got) != 1 {
+		t.Errorf("after a crash that follows a long run: got %v", got)
 	}
 	pr.SetDesiredState(pkgv1.PackageRevisionInactive)
 	if err := kube.Update(ctx, pr); err != nil {
