@@ -75,7 +75,7 @@ func (b *Builder) Build(ctx context.Context, p Package) (v1.Image, error) {
 		if len(l.paths) == 0 {
 			continue
 		}
-		content, err := documents(l.root, l.paths)
+		content, err := Documents(l.root, l.paths...)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read manifests of package %q: %w", p.Name, err)
 		}
@@ -162,8 +162,8 @@ func certificates() []byte {
 	return out.Bytes()
 }
 
-// documents returns the YAML files below a root as one stream of documents.
-func documents(root string, paths []string) ([]byte, error) {
+// Documents returns YAML files as one stream of documents. The paths are files or folders below root.
+func Documents(root string, paths ...string) ([]byte, error) {
 	var out bytes.Buffer
 	for _, p := range paths {
 		err := filepath.WalkDir(filepath.Join(root, p), func(path string, e fs.DirEntry, err error) error {

@@ -157,8 +157,8 @@ func TestPackages(t *testing.T) {
 	root := filepath.Join("..", "..")
 	names := map[string]bool{}
 	for _, p := range Packages() {
-		if _, err := documents(filepath.Join(root, p.Root), p.Include); err != nil {
-			t.Errorf("documents(...) of package %s: %v", p.Name, err)
+		if _, err := Documents(filepath.Join(root, p.Root), p.Include...); err != nil {
+			t.Errorf("Documents(...) of package %s: %v", p.Name, err)
 		}
 		raw, err := os.ReadFile(filepath.Join(root, p.Root, "crossplane.yaml"))
 		if err != nil {

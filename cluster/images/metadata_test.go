@@ -63,8 +63,8 @@ func TestMetadata(t *testing.T) {
 			if len(p.Examples) == 0 {
 				t.Error("the package has no examples")
 			}
-			if examples, err := documents(root, p.Examples); err != nil || len(examples) == 0 {
-				t.Errorf("documents(...): %d bytes, %v", len(examples), err)
+			if examples, err := Documents(root, p.Examples...); err != nil || len(examples) == 0 {
+				t.Errorf("Documents(...): %d bytes, %v", len(examples), err)
 			}
 		})
 	}

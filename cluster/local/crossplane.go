@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/ryuvia/provider-terdut/cluster/images"
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 )
@@ -64,17 +65,9 @@ func (p *Plane) installChart(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	files, err := filepath.Glob(filepath.Join(module, "cluster", "crds", "*.yaml"))
+	crds, err := images.Documents(module, "cluster/crds")
 	if err != nil {
-		return fmt.Errorf("cannot list CRDs of Crossplane: %w", err)
-	}
-	var crds []byte
-	for _, f := range files {
-		doc, err := os.ReadFile(f)
-		if err != nil {
-			return fmt.Errorf("cannot read CRDs of Crossplane: %w", err)
-		}
-		crds = fmt.Appendf(crds, "\n---\n%s", doc)
+		return fmt.Errorf("cannot read CRDs of Crossplane: %w", err)
 	}
 	chart, err := renderChart(filepath.Join(module, "cluster", "charts", "crossplane"))
 	if err != nil {

@@ -1,7 +1,6 @@
 package release
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -38,7 +37,8 @@ var installFiles = []struct {
 var runtimeConfigs = map[string]string{pkgv1.ProviderKind: "provider-terdut", pkgv1.FunctionKind: "function-terdut"}
 
 const (
-	packageManifest = `apiVersion: pkg.crossplane.io/v1
+	packageManifest = `---
+apiVersion: pkg.crossplane.io/v1
 kind: %s
 metadata:
   name: %s
@@ -46,7 +46,8 @@ spec:
   package: %s
 `
 	// mirrorManifest redirects Crossplane from the public registry to a mirror.
-	mirrorManifest = `apiVersion: pkg.crossplane.io/v1beta1
+	mirrorManifest = `---
+apiVersion: pkg.crossplane.io/v1beta1
 kind: ImageConfig
 metadata:
   name: terdut-mirror
@@ -75,19 +76,19 @@ func Manifests(source, registry, version string, packages []images.Package) (map
 		if err != nil {
 			return nil, err
 		}
-		var documents [][]byte
+		var manifest []byte
+		if registry != images.Repository { // This comes first, so that Crossplane knows it when it fetches a package.
+			manifest = fmt.Appendf(manifest, mirrorManifest, images.Repository, strings.TrimSuffix(registry, "/"))
+		}
 		for _, f := range installFiles {
 			if f.function != "" && !slices.Contains(dependencies, images.Repository+"/"+f.function) {
 				continue
 			}
-			raw, err := os.ReadFile(filepath.Join(source, installDir, f.name))
+			documents, err := images.Documents(filepath.Join(source, installDir), f.name)
 			if err != nil {
 				return nil, fmt.Errorf("cannot read roles: %w", err)
 			}
-			documents = append(documents, bytes.TrimPrefix(raw, []byte("---\n")))
-		}
-		if registry != images.Repository {
-			documents = append(documents, fmt.Appendf(nil, mirrorManifest, images.Repository, strings.TrimSuffix(registry, "/")))
+			manifest = append(manifest, documents...)
 		}
 		for _, p := range packages {
 			// The packages have their public names, even if they come from a mirror.
@@ -95,13 +96,12 @@ func Manifests(source, registry, version string, packages []images.Package) (map
 			if p.Name != c.Name && !slices.Contains(dependencies, ref) {
 				continue
 			}
-			m := fmt.Appendf(nil, packageManifest, p.Kind(), p.ObjectName(), ref+":"+version)
+			manifest = fmt.Appendf(manifest, packageManifest, p.Kind(), p.ObjectName(), ref+":"+version)
 			if config, ok := runtimeConfigs[p.Kind()]; ok {
-				m = fmt.Appendf(m, "  runtimeConfigRef:\n    name: %s\n", config)
+				manifest = fmt.Appendf(manifest, "  runtimeConfigRef:\n    name: %s\n", config)
 			}
-			documents = append(documents, m)
 		}
-		out["install"+strings.TrimPrefix(c.Name, "configuration-terdut")+".yaml"] = bytes.Join(documents, []byte("---\n"))
+		out["install"+strings.TrimPrefix(c.Name, "configuration-terdut")+".yaml"] = manifest
 	}
 	return out, nil
 }

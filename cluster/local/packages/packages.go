@@ -1,7 +1,4 @@
 // Package packages serves Crossplane packages from a registry on the loopback interface.
-//
-// The packages keep their public names. An ImageConfig redirects Crossplane to this registry, as it
-// would to a mirror.
 package packages
 
 import (
@@ -15,9 +12,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/crane"
 	"github.com/google/go-containerregistry/pkg/registry"
 	"golang.org/x/sync/errgroup"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	pkgv1beta1 "github.com/crossplane/crossplane/apis/v2/pkg/v1beta1"
 
 	"github.com/ryuvia/provider-terdut/cluster/images"
 
@@ -49,18 +43,6 @@ func (r *Registry) Address() string { return r.server.Listener.Addr().String() }
 // Stop stops the registry.
 func (r *Registry) Stop() { _ = r.server.Config.Close() }
 
-// Rewrite returns the ImageConfig that redirects Crossplane from the public registry to this one.
-func (r *Registry) Rewrite() *pkgv1beta1.ImageConfig {
-	return &pkgv1beta1.ImageConfig{
-		TypeMeta:   metav1.TypeMeta{APIVersion: pkgv1beta1.SchemeGroupVersion.String(), Kind: "ImageConfig"},
-		ObjectMeta: metav1.ObjectMeta{Name: "local-registry"},
-		Spec: pkgv1beta1.ImageConfigSpec{
-			MatchImages:  []pkgv1beta1.ImageMatch{{Type: pkgv1beta1.Prefix, Prefix: images.Repository + "/"}},
-			RewriteImage: &pkgv1beta1.ImageRewrite{Prefix: r.Address() + "/"},
-		},
-	}
-}
-
 // Push pushes a package. The version must be a semantic version, because Crossplane accepts no other
 // tag for a dependency.
 func (r *Registry) Push(ctx context.Context, pkg, version string, img v1.Image) error {
@@ -69,9 +51,6 @@ func (r *Registry) Push(ctx context.Context, pkg, version string, img v1.Image) 
 	}
 	return nil
 }
-
-// Reference returns the public reference of a package.
-func Reference(pkg, version string) string { return images.Repository + "/" + pkg + ":" + version }
 
 // PushAll builds and pushes packages.
 func (r *Registry) PushAll(ctx context.Context, b *images.Builder, version string, pkgs []images.Package) error {

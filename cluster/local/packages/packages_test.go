@@ -24,14 +24,11 @@ func TestPush(t *testing.T) {
 		if err := r.Push(t.Context(), "provider-test", version, img); err != nil {
 			t.Fatalf("Push(...): %v", err)
 		}
-		if diff := cmp.Diff("ghcr.io/ryuvia/provider-test:"+version, Reference("provider-test", version)); diff != "" {
-			t.Errorf("Reference(...): -want reference, +got reference:\n%s", diff)
-		}
 	}
 
-	repo, err := name.NewRepository(r.Rewrite().Spec.RewriteImage.Prefix + "provider-test")
+	repo, err := name.NewRepository(r.Address() + "/provider-test")
 	if err != nil {
-		t.Fatalf("the prefix of Rewrite() is not a valid repository: %v", err)
+		t.Fatalf("Address() is not a valid registry: %v", err)
 	}
 	tags, err := remote.List(repo, remote.WithContext(t.Context()))
 	if err != nil {

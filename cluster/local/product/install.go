@@ -4,22 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
 
 	"github.com/ryuvia/provider-terdut/cluster/images"
 	"github.com/ryuvia/provider-terdut/cluster/local"
-	"github.com/ryuvia/provider-terdut/cluster/local/packages"
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
+	"github.com/ryuvia/provider-terdut/cluster/release"
 )
 
 // Version is the version of the installed packages.
@@ -31,17 +29,12 @@ type Source struct {
 	Dir string
 	// Version of the packages.
 	Version string
-	// Packages of the repository. Dependencies come before the packages that need them.
-	Packages []images.Package
 }
 
 // WorkingTree returns the working tree of this repository.
 func WorkingTree(ctx context.Context) (Source, error) {
 	root, err := toolchain.Root(ctx)
-	if err != nil {
-		return Source{}, err
-	}
-	return Source{Dir: root, Version: Version, Packages: images.Packages()}, nil
+	return Source{Dir: root, Version: Version}, err
 }
 
 // SetFlavour selects the Configuration for the next Install: with namespaced composite resources, or
@@ -49,16 +42,16 @@ func WorkingTree(ctx context.Context) (Source, error) {
 func (p *Product) SetFlavour(f Flavour) error {
 	switch f {
 	case FlavourComposites, "":
-		p.configuration = Configuration
+		p.manifest = "install.yaml"
 	case FlavourClaims:
-		p.configuration = ConfigurationClaims
+		p.manifest = "install-claims.yaml"
 	default:
 		return fmt.Errorf("unknown flavour %q: use %s or %s", f, FlavourComposites, FlavourClaims)
 	}
 	return nil
 }
 
-// Install installs the roles and packages of a source, like the install manifest of a release. It
+// Install builds the packages of a source and applies the install manifest of its release. It
 // replaces packages of another version, and returns when the new ones are healthy and their kinds
 // are served.
 func (p *Product) Install(ctx context.Context, s Source) error {
@@ -75,47 +68,32 @@ func (p *Product) push(ctx context.Context, s Source) error {
 		// Crossplane upgrades a package only if its digest changes, so the programs get the version.
 		b.Version, b.Cache = s.Version, filepath.Join(b.Cache, s.Version)
 	}
-	if err := p.registry.PushAll(ctx, b, s.Version, s.Packages); err != nil {
+	if err := p.registry.PushAll(ctx, b, s.Version, images.Packages()); err != nil {
 		return err
 	}
 	p.report("packages are built and pushed as %s", s.Version)
 	return nil
 }
 
-// install applies the roles, creates or updates the packages that push has pushed, and waits for them.
+// install applies the install manifest, with the local registry as a mirror, and waits for the packages.
 func (p *Product) install(ctx context.Context, s Source) error {
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
-	for _, f := range []string{"crossplane.yaml", "crossplane-terdutserver.yaml", "provider.yaml", "teams.yaml"} {
-		documents, err := os.ReadFile(filepath.Join(s.Dir, "package", "install", f))
-		if err != nil {
-			return fmt.Errorf("cannot read manifest: %w", err)
-		}
-		if err := p.Plane.Apply(ctx, documents); err != nil {
-			return err
-		}
+	manifests, err := release.Manifests(s.Dir, p.Registry(), s.Version, images.Packages())
+	if err != nil {
+		return err
 	}
-	var installed []images.Package
-	for _, pkg := range s.Packages {
-		if strings.HasPrefix(pkg.Name, Configuration) && pkg.Name != p.configuration {
-			continue // Only the Configuration of the selected flavour is installed.
-		}
-		o, _ := emptyObjects(pkg)
-		if err := local.Retry(ctx, func() error {
-			_, err := controllerutil.CreateOrPatch(ctx, p.Client, o, func() error {
-				o.SetSource(packages.Reference(pkg.Name, s.Version))
-				return nil
-			})
-			return err
-		}); err != nil {
-			return fmt.Errorf("cannot install package %q: %w", pkg.Name, err)
-		}
-		installed = append(installed, pkg)
+	if err := p.Apply(ctx, manifests[p.manifest]); err != nil {
+		return err
+	}
+	objects, err := local.Parse(manifests[p.manifest])
+	if err != nil {
+		return err
 	}
 	if err := p.WaitFor(ctx, "packages to be healthy at "+s.Version, func(ctx context.Context) error {
-		for _, pkg := range installed {
-			if err := p.checkHealthy(ctx, pkg, packages.Reference(pkg.Name, s.Version)); err != nil {
-				return fmt.Errorf("package %s: %w", pkg.Name, err)
+		for _, o := range objects {
+			if err := p.checkHealthy(ctx, o); err != nil {
+				return fmt.Errorf("package %s: %w", o.GetName(), err)
 			}
 		}
 		return nil
@@ -130,26 +108,26 @@ func (p *Product) install(ctx context.Context, s Source) error {
 	return p.Plane.WaitForCRDs(ctx, crds...)
 }
 
-// emptyObjects returns an empty package object with its name, and an empty revision.
-func emptyObjects(p images.Package) (pkgv1.Package, pkgv1.PackageRevision) {
-	meta := metav1.ObjectMeta{Name: p.ObjectName()}
-	switch p.Kind() {
-	case pkgv1.ProviderKind:
-		return &pkgv1.Provider{ObjectMeta: meta}, &pkgv1.ProviderRevision{}
-	case pkgv1.FunctionKind:
-		return &pkgv1.Function{ObjectMeta: meta}, &pkgv1.FunctionRevision{}
-	default:
-		return &pkgv1.Configuration{ObjectMeta: meta}, &pkgv1.ConfigurationRevision{}
-	}
-}
-
 // Dependency returns the name that Crossplane gives to a package that it installs as a dependency.
 func Dependency(pkg string) string { return images.Package{Name: pkg}.ObjectName() }
 
-// checkHealthy returns nil if the active revision of a package has the reference, is healthy and runs.
-func (p *Product) checkHealthy(ctx context.Context, source images.Package, ref string) error {
-	pkg, rev := emptyObjects(source)
-	if err := p.Client.Get(ctx, client.ObjectKeyFromObject(pkg), pkg); err != nil {
+// checkHealthy returns nil if the active revision of an applied package has its version, is healthy and
+// runs. It also returns nil for objects that are not packages.
+func (p *Product) checkHealthy(ctx context.Context, applied *unstructured.Unstructured) error {
+	ref, _, _ := unstructured.NestedString(applied.Object, "spec", "package")
+	var pkg pkgv1.Package
+	var rev pkgv1.PackageRevision
+	switch applied.GetKind() {
+	case pkgv1.ProviderKind:
+		pkg, rev = &pkgv1.Provider{}, &pkgv1.ProviderRevision{}
+	case pkgv1.FunctionKind:
+		pkg, rev = &pkgv1.Function{}, &pkgv1.FunctionRevision{}
+	case pkgv1.ConfigurationKind:
+		pkg, rev = &pkgv1.Configuration{}, &pkgv1.ConfigurationRevision{}
+	default:
+		return nil
+	}
+	if err := p.Client.Get(ctx, client.ObjectKeyFromObject(applied), pkg); err != nil {
 		return fmt.Errorf("cannot get package: %w", err)
 	}
 	if current := pkg.GetCurrentIdentifier(); current != ref || pkg.GetSource() != ref {

@@ -91,8 +91,8 @@ type Product struct {
 	registry *packages.Registry
 	options  Options
 	root     string
-	// configuration is the name of the Configuration for the flavour.
-	configuration string
+	// manifest is the name of the release's install manifest for the flavour.
+	manifest string
 	// stopControllers stops the controllers of Runtime and Servers, and waits for them.
 	stopControllers func()
 }
@@ -169,9 +169,6 @@ func (p *Product) start(ctx context.Context) error {
 	}
 	if p.options.Bare {
 		return nil
-	}
-	if err := local.Create(ctx, p.Client, p.registry.Rewrite()); err != nil {
-		return err
 	}
 	if err := p.install(ctx, *p.options.Source); err != nil {
 		return err
