@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/crossplane/crossplane-runtime/v2/pkg/fieldpath"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/resource/unstructured/composite"
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -55,16 +55,6 @@ var (
 	}
 )
 
-// An object is an applied example.
-type object struct{ unstructured.Unstructured }
-
-// condition returns a condition. Its status is Unknown if the object does not have it.
-func (o *object) condition(name string) xpv2.Condition {
-	status := xpv2.ConditionedStatus{}
-	_ = fieldpath.Pave(o.Object).GetValueInto("status", &status) // An object without a status has no conditions.
-	return status.GetCondition(xpv2.ConditionType(name))
-}
-
 // quietPeriod is how long an example can take before follow also prints what it waits for.
 const quietPeriod = time.Minute
 
@@ -79,22 +69,21 @@ func follow(ctx context.Context, p *product.Product, e example, timeout time.Dur
 			fmt.Printf("  %-28s %s\n", e.gvk.Kind+" "+e.namespace+"/"+e.name, step)
 		}
 	}
-	o := &object{}
-	o.SetGroupVersionKind(e.gvk)
+	o := composite.New(composite.WithGroupVersionKind(e.gvk))
 
 	return p.WaitFor(ctx, "the "+e.gvk.Kind+" to become Ready", func(ctx context.Context) error {
-		if err := p.Client.Get(ctx, types.NamespacedName{Namespace: e.namespace, Name: e.name}, o); err != nil {
+		if err := p.Client.Get(ctx, types.NamespacedName{Namespace: e.namespace, Name: e.name}, &o.Unstructured); err != nil {
 			return fmt.Errorf("cannot get %s: %w", e.gvk.Kind, err)
 		}
 		for _, name := range e.conditions {
-			if c := o.condition(name); c.Status == corev1.ConditionTrue {
+			if c := o.GetCondition(xpv2.ConditionType(name)); c.Status == corev1.ConditionTrue {
 				show(name)
 			} else if c.Reason != "" && time.Since(start) > quietPeriod {
 				show(fmt.Sprintf("waits for %s: %s: %s", name, c.Reason, c.Message))
 			}
 		}
 		generation, _, _ := unstructured.NestedInt64(o.Object, "status", "observedGeneration")
-		if ready := o.condition("Ready"); ready.Status != corev1.ConditionTrue || generation != o.GetGeneration() {
+		if ready := o.GetCondition(xpv2.TypeReady); ready.Status != corev1.ConditionTrue || generation != o.GetGeneration() {
 			return fmt.Errorf("it is not Ready: %s", ready.Message)
 		}
 		show("Ready")

@@ -26,6 +26,7 @@ type cli struct {
 	Timeout time.Duration `help:"Time limit for each example to become Ready." default:"15m"`
 	Once    bool          `help:"Stop as soon as the examples are Ready."`
 	Flavour string        `help:"Use namespaced composite resources or claims." default:"composites" enum:"composites,claims"`
+	Record  string        `help:"Instead of applying the examples, record the terminal of the README in this SVG file, and stop." type:"path"`
 }
 
 func main() {
@@ -61,6 +62,9 @@ func (c *cli) run(ctx context.Context) error {
 		fmt.Println("Everything is stopped.")
 	}()
 
+	if c.Record != "" {
+		return record(ctx, p, c.Record)
+	}
 	if err := c.demonstrate(ctx, p, start); err != nil {
 		if ctx.Err() == nil { // Otherwise the user interrupted it.
 			err = p.Plane.Failed(err)
@@ -85,7 +89,7 @@ func (c *cli) demonstrate(ctx context.Context, p *product.Product, start time.Ti
 	if err != nil {
 		return err
 	}
-	printSummary(p, bin, took)
+	fmt.Printf(summary, took.Seconds(), p.Plane.Kubeconfig, bin, p.Plane.Logs)
 	return nil
 }
 
@@ -120,35 +124,25 @@ func (c *cli) applyExamples(ctx context.Context, p *product.Product) error {
 	return nil
 }
 
-// printSummary prints commands to try.
-func printSummary(p *product.Product, bin string, took time.Duration) {
-	values := map[string]string{
-		"seconds": fmt.Sprintf("%.0f", took.Seconds()), "kubeconfig": p.Plane.Kubeconfig, "bin": bin, "path": "$PATH", "logs": p.Plane.Logs,
-		"tenantNamespace": tenant.namespace, "tenant": tenant.name,
-		"serverNamespace": terdutServer.namespace, "server": terdutServer.name, "contractNamespace": secretContract.namespace,
-	}
-	fmt.Print(os.Expand(summary, func(name string) string { return values[name] }))
-}
-
-// summary is the text of printSummary, which replaces each ${name}.
+// summary has commands to try with the examples.
 const summary = `
-Tenant, SecretContract and TerdutServer are Ready, ${seconds} seconds after the start.
+Tenant, SecretContract and TerdutServer are Ready, %.0f seconds after the start.
 
 Try these commands:
-  export KUBECONFIG=${kubeconfig}
-  export PATH="${bin}:${path}"
+  export KUBECONFIG=%s
+  export PATH="%s:$PATH"
   kubectl terdut status -A
   kubectl get managed -A
 
 Log in to the database with the Secret of the application (this needs psql):
-  kubectl terdut psql -n ${tenantNamespace} ${tenant}
+  kubectl terdut psql -n shop orders
 
 One of the three contracts is violated on purpose. Find out why:
-  kubectl terdut explain -n ${contractNamespace}
+  kubectl terdut explain -n shop
 
 Give the database of the on-call server a new password, and watch the server restart for it:
-  kubectl terdut rotate -n ${serverNamespace} ${server}
-  kubectl -n ${serverNamespace} get pods --watch
+  kubectl terdut rotate -n oncall terdut
+  kubectl -n oncall get pods --watch
 
-Logs are in ${logs}. Ctrl-C stops everything.
+Logs are in %s. Ctrl-C stops everything.
 `

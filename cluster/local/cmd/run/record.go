@@ -1,5 +1,3 @@
-// Command record runs the product locally, runs the commands of the recording in the README, and
-// writes them with their output as an animated SVG.
 package main
 
 import (
@@ -7,16 +5,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"strings"
 	"time"
 
-	"github.com/alecthomas/kong"
-	"github.com/go-logr/logr"
-	ctrl "sigs.k8s.io/controller-runtime"
-
-	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
@@ -29,6 +21,7 @@ metadata:
 spec: {}
 `
 
+// commands are the commands of the recording.
 var commands = []string{
 	"cat tenant.yaml",
 	"kubectl -n shop apply -f tenant.yaml",
@@ -38,25 +31,9 @@ var commands = []string{
 	"kubectl terdut status -n shop",
 }
 
-type cli struct {
-	Output string `default:"docs/images/tenant.svg" help:"File to write." short:"o" type:"path"`
-}
-
-func main() {
-	ctrl.SetLogger(logr.Discard())
-	c := cli{}
-	k := kong.Parse(&c, kong.Name("record"), kong.Description("Record the commands in the README."))
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	k.FatalIfErrorf(c.run(ctx))
-}
-
-func (c *cli) run(ctx context.Context) error {
-	p, err := product.Start(ctx, product.Options{Plane: local.Options{Progress: os.Stderr, Postgres: postgres.Options{TLS: true}}})
-	if err != nil {
-		return err
-	}
-	defer p.Stop()
+// record runs the commands of the recording in the README, and writes them with their output to a
+// file, as an animated SVG.
+func record(ctx context.Context, p *product.Product, file string) error {
 	if err := p.ApplyFile(ctx, "examples/tenant/namespace.yaml"); err != nil {
 		return err
 	}
@@ -83,10 +60,7 @@ func (c *cli) run(ctx context.Context) error {
 		}
 		steps = append(steps, step{command: command, output: string(output), took: time.Since(start)})
 	}
-	if err := os.MkdirAll(filepath.Dir(c.Output), 0o755); err != nil {
-		return fmt.Errorf("cannot create folder of the recording: %w", err)
-	}
-	return os.WriteFile(c.Output, render(steps), 0o644)
+	return os.WriteFile(file, render(steps), 0o644)
 }
 
 // environment returns the variables of a shell with kubectl, its plugin and psql.
