@@ -183,6 +183,9 @@ func (p *Plane) startCluster(ctx context.Context) error {
 // limit.
 func (p *Plane) Config() *rest.Config { return rest.CopyConfig(p.config) }
 
+// Client returns the administrator's client. Callers can add kinds to its scheme before they use it.
+func (p *Plane) Client() client.Client { return p.client }
+
 // Stop stops all processes and removes the folder of the control plane, unless Options.Keep is set. It may
 // be called more than once.
 func (p *Plane) Stop() {

@@ -15,10 +15,7 @@ import (
 	"github.com/go-logr/logr"
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	kruntime "k8s.io/apimachinery/pkg/runtime"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -155,14 +152,10 @@ func (p *Product) start(ctx context.Context) error {
 		return err
 	}
 
-	scheme := kruntime.NewScheme()
-	err := errors.Join(clientgoscheme.AddToScheme(scheme), extv1.AddToScheme(scheme), apis.AddToScheme(scheme),
-		pkgv1.SchemeBuilder.AddToScheme(scheme), pkgv1beta1.SchemeBuilder.AddToScheme(scheme))
-	if err != nil {
+	p.Client = p.Plane.Client()
+	scheme := p.Client.Scheme()
+	if err := errors.Join(apis.AddToScheme(scheme), pkgv1.SchemeBuilder.AddToScheme(scheme), pkgv1beta1.SchemeBuilder.AddToScheme(scheme)); err != nil {
 		return fmt.Errorf("cannot build scheme: %w", err)
-	}
-	if p.Client, err = client.New(p.Plane.Config(), client.Options{Scheme: scheme}); err != nil {
-		return fmt.Errorf("cannot create client: %w", err)
 	}
 	if err := p.startControllers(standIn); err != nil {
 		return err

@@ -119,15 +119,8 @@ func downloadModule(ctx context.Context, dir, module string) (string, error) {
 	return m.Dir, nil
 }
 
-// Root returns the root folder of this repository. It is that of this source file or, if the
-// program was built with -trimpath, that of the module in the working directory.
+// Root returns the root folder of this repository: that of the module in the working directory.
 func Root(ctx context.Context) (string, error) {
-	if _, file, _, ok := runtime.Caller(0); ok {
-		root := filepath.Join(filepath.Dir(file), "..", "..", "..")
-		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
-			return root, nil
-		}
-	}
 	out, err := goCommand(ctx, ".", "env", "GOMOD")
 	if err != nil {
 		return "", fmt.Errorf("cannot find the module's root: %w", err)
