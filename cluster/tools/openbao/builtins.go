@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"slices"
 
 	kubernetes "github.com/hashicorp/vault-plugin-auth-kubernetes"
@@ -39,12 +40,7 @@ func (builtins) Get(name string, t consts.PluginType) (func() (any, error), bool
 
 // Keys lists the engines of a type.
 func (builtins) Keys(t consts.PluginType) []string {
-	var names []string
-	for name := range factories(t) {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+	return slices.Sorted(maps.Keys(factories(t)))
 }
 
 // DeprecationStatus says that every engine here is supported.

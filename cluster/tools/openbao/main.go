@@ -7,36 +7,24 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
-	"os/signal"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	kubernetes "github.com/hashicorp/vault-plugin-auth-kubernetes"
-	kv "github.com/hashicorp/vault-plugin-secrets-kv"
-	"github.com/hashicorp/vault/builtin/credential/approle"
 	vaulthttp "github.com/hashicorp/vault/http"
+	"github.com/hashicorp/vault/sdk/helper/consts"
 	"github.com/hashicorp/vault/sdk/helper/logging"
-	"github.com/hashicorp/vault/sdk/logical"
 	"github.com/hashicorp/vault/sdk/physical/inmem"
 	"github.com/hashicorp/vault/vault"
 )
 
-// stopTimeout is how long requests in flight may take once the server was asked to stop.
-const stopTimeout = 2 * time.Second
-
 func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
-	defer stop()
-	if err := serve(ctx, os.Args[1:]); err != nil {
+	if err := serve(os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -61,8 +49,8 @@ func readAddress(args []string) (string, error) {
 	return c.Listener.TCP.Address, nil
 }
 
-// serve the API until the context ends.
-func serve(ctx context.Context, args []string) error {
+// serve serves the API until a signal ends the process. There is no data to save before that.
+func serve(args []string) error {
 	address, err := readAddress(args)
 	if err != nil {
 		return err
@@ -71,32 +59,12 @@ func serve(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	l, err := net.Listen("tcp", address)
-	if err != nil {
-		return fmt.Errorf("cannot listen: %w", err)
-	}
 	s := &http.Server{
+		Addr:              address,
 		Handler:           vaulthttp.Handler.Handler(&vault.HandlerProperties{Core: core}),
 		ReadHeaderTimeout: 10 * time.Second,
 	}
-
-	ended := make(chan error, 1)
-	go func() { ended <- s.Serve(l) }()
-
-	select {
-	case err = <-ended:
-	case <-ctx.Done():
-		grace, cancel := context.WithTimeout(context.Background(), stopTimeout)
-		defer cancel()
-		err = s.Shutdown(grace)
-	}
-	if serr := core.Shutdown(); serr != nil {
-		err = errors.Join(err, serr)
-	}
-	if err != nil {
-		return fmt.Errorf("cannot serve: %w", err)
-	}
-	return nil
+	return s.ListenAndServe()
 }
 
 // newCore returns an uninitialised server core that keeps everything in memory.
@@ -112,8 +80,8 @@ func newCore() (*vault.Core, error) {
 		Logger:             logger,
 		DisableMlock:       true,
 		BuiltinRegistry:    builtins{},
-		LogicalBackends:    map[string]logical.Factory{"kv": kv.Factory},
-		CredentialBackends: map[string]logical.Factory{"approle": approle.Factory, "kubernetes": kubernetes.Factory},
+		LogicalBackends:    factories(consts.PluginTypeSecrets),
+		CredentialBackends: factories(consts.PluginTypeCredential),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot create core: %w", err)
