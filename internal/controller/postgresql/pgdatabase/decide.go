@@ -148,9 +148,9 @@ func checkNames(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) 
 			k, name, dbname.Prefix(r.Owner.Namespace), role.AdoptionEntry(r, postgresql.Unregistered, cfg))
 	}
 	err := cmp.Or(check(postgresql.KindDatabase, r.Database), check(postgresql.KindRole, r.Role))
-	// The second login is checked for a new database, and when the first rotation creates its role.
+	// The second login is checked for each new spec, and again when the first rotation creates its role.
 	secondIsFree := f.Server.Second != nil && f.Server.Second.WouldCreate(postgresql.KindRole, r)
-	mustCheckSecond := secondIsFree && (!created(f.Server) || f.Credential.Login == r.Second)
+	mustCheckSecond := secondIsFree && (!role.IsTrueForSpec(mg, v1alpha1.TypePreflightPassed) || f.Credential.Login == r.Second)
 	if err == nil && mustCheckSecond && r.Second != dbname.SecondLogin(r.Role) {
 		return role.Errorf(v1alpha1.ReasonNameNotPermitted, "the second login %q must have the name %q", r.Second, dbname.SecondLogin(r.Role))
 	}

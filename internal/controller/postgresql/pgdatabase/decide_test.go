@@ -273,13 +273,15 @@ func TestNames(t *testing.T) {
 
 // TestSecondLoginNameIsRestricted verifies that the second login cannot take a name of another namespace.
 func TestSecondLoginNameIsRestricted(t *testing.T) {
-	mg := newDatabase(func(db *v1alpha1.PGDatabase) { db.Spec.ForProvider.RestrictNames = true })
 	for name, allowed := range map[string]bool{dbname.SecondLogin("shop"): true, "billing_orders": false} {
-		for when, change := range map[string]func(*facts){
-			"new database":   func(f *facts) { f.Server.DatabaseRow.OID, f.Server.Database = 0, nil },
-			"first rotation": func(f *facts) { f.Credential.Login = name },
+		for when, change := range map[string]func(*v1alpha1.PGDatabase, *facts){
+			"added to the spec": func(db *v1alpha1.PGDatabase, _ *facts) { db.Generation++ },
+			"first rotation":    func(_ *v1alpha1.PGDatabase, f *facts) { f.Credential.Login = name },
 		} {
-			f := newFacts(change, func(f *facts) { f.Reservation.Second, f.Server.Second = name, newServerFacts(empty) })
+			mg := newDatabase(func(db *v1alpha1.PGDatabase) { db.Spec.ForProvider.RestrictNames = true })
+			mg.SetConditions(role.Passed(v1alpha1.TypePreflightPassed).WithObservedGeneration(mg.Generation))
+			f := newFacts(func(f *facts) { f.Reservation.Second, f.Server.Second = name, newServerFacts(empty) })
+			change(mg, f)
 			if err := checkNames(mg, f, newConfig()); (err == nil) != allowed {
 				t.Errorf("%s, %s: want it to be allowed: %t, got %v", name, when, allowed, err)
 			}

@@ -347,7 +347,7 @@ func (c *Client) Report(mg setup.Object, f *Facts, p *Plan) managed.ExternalObse
 // StaysReady reports whether the object is Ready, and its check failed only because the server is
 // temporarily out of resources.
 func StaysReady(mg setup.Object, err error) bool {
-	return errors.Is(err, postgresql.ErrOutOfResources) && IsTrue(mg, xpv2.TypeReady) && mg.GetCondition(xpv2.TypeReady).ObservedGeneration == mg.GetGeneration()
+	return errors.Is(err, postgresql.ErrOutOfResources) && IsTrueForSpec(mg, xpv2.TypeReady)
 }
 
 // ConnectionDetails returns the connection details without the password, which OpenBao delivers.
@@ -373,6 +373,11 @@ func Failed(t xpv2.ConditionType, r xpv2.ConditionReason, message string) xpv2.C
 // IsTrue reports whether a condition has the status True.
 func IsTrue(o resource.Conditioned, t xpv2.ConditionType) bool {
 	return o.GetCondition(t).Status == corev1.ConditionTrue
+}
+
+// IsTrueForSpec reports whether a condition is True for the current generation of the object.
+func IsTrueForSpec(mg setup.Object, t xpv2.ConditionType) bool {
+	return IsTrue(mg, t) && mg.GetCondition(t).ObservedGeneration == mg.GetGeneration()
 }
 
 // Errorf returns an error with a condition reason.
