@@ -324,8 +324,11 @@ func (c *command) adoptServer(ctx context.Context, name string, dryRun bool, tim
 	c.notef("Waiting for the provider, which checks the server every minute.")
 	changed := func(o *objects.Object) (bool, error) { return serverStatus(o).Change != nil, nil }
 	config, err := c.waitFor(ctx, objects.PostgreSQLConfig, "", name, min(timeout, postgresql.HeartbeatInterval*3/2), changed)
+	if errors.Is(err, errTimeout) {
+		return fmt.Errorf("the ClusterProviderConfig %q reports no change to accept: run kubectl terdut doctor", name)
+	}
 	if err != nil {
-		return fmt.Errorf("the ClusterProviderConfig %q reports no change to accept: %w: run kubectl terdut doctor", name, err)
+		return err
 	}
 	change := serverStatus(config).Change
 	entry := map[string]any{"from": change.From}
@@ -337,8 +340,12 @@ func (c *command) adoptServer(ctx context.Context, name string, dryRun bool, tim
 		return err
 	}
 	accepted := func(o *objects.Object) (bool, error) { return serverStatus(o).Change == nil && o.IsReady(), nil }
-	if config, err = c.waitFor(ctx, objects.PostgreSQLConfig, "", name, timeout, accepted); err != nil {
-		return fmt.Errorf("the ClusterProviderConfig %q has not accepted the change yet: %w: run kubectl terdut doctor", name, err)
+	config, err = c.waitFor(ctx, objects.PostgreSQLConfig, "", name, timeout, accepted)
+	if errors.Is(err, errTimeout) {
+		return fmt.Errorf("the ClusterProviderConfig %q has not accepted the change yet: run kubectl terdut doctor", name)
+	}
+	if err != nil {
+		return err
 	}
 	c.printf("Accepted %d databases and %d roles on PostgreSQL %s.\n", change.Databases, change.Roles, serverStatus(config).ServerVersion)
 	_, err = c.replaceAdoptions(ctx, config, sameChange)

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -162,17 +161,19 @@ var errTimeout = errors.New("timed out")
 // waitFor polls an object until done returns true or an error, and returns its last state. After the
 // timeout, the error is errTimeout.
 func (c *command) waitFor(ctx context.Context, gvk schema.GroupVersionKind, namespace, name string, timeout time.Duration,
-	done func(*objects.Object) (bool, error)) (o *objects.Object, err error) {
-	err = wait.PollUntilContextTimeout(ctx, time.Second, timeout, true, func(context.Context) (bool, error) {
-		if o, err = objects.Get(ctx, c.kube, gvk, namespace, name); err != nil {
-			return false, err
+	done func(*objects.Object) (bool, error)) (*objects.Object, error) {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(time.Second) {
+		o, err := objects.Get(ctx, c.kube, gvk, namespace, name) // This fails after an interrupt.
+		if err != nil {
+			return nil, err
 		}
-		return done(o)
-	})
-	if wait.Interrupted(err) && ctx.Err() == nil && o != nil {
-		return o, errTimeout
+		if ok, err := done(o); ok || err != nil {
+			return o, err
+		}
+		if time.Now().After(deadline) {
+			return o, errTimeout
+		}
 	}
-	return o, err
 }
 
 // complete returns a function that completes up to n arguments with the objects of the namespace:

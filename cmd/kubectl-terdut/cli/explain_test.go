@@ -128,6 +128,12 @@ var explained = []struct {
 		managed(pgGroup, "PGDatabase", "False Conflict the database is taken"),
 		managed(baoGroup, "BaoSecret", "False Conflict the path is taken"),
 	}},
+	{"the owner and a login with the same reason", "BaoSecret shop/orders-1a2b3c | Conflict | Unknown | kubectl terdut adopt -n shop tenant/orders", []fixture{
+		tenant("CredentialReady False Conflict a text of the function"),
+		{baoGroup, "BaoSecret", "orders-0login", []string{"Ready False Conflict the path is taken"},
+			[]func(*unstructured.Unstructured){set("credential-reader", "metadata", "annotations", "crossplane.io/composition-resource-name")}},
+		managed(baoGroup, "BaoSecret", "False Conflict the path is taken"),
+	}},
 	{"PostgreSQL is down, for an administrator",
 		"ClusterProviderConfig default | InstanceUnreachable | Unknown | kubectl describe clusterproviderconfig.postgresql.terdut.ryuvia.com default", []fixture{
 			tenant("DatabaseReady Unknown InstanceUnreachable cannot connect to db.example.org:5432: connection refused", verified),

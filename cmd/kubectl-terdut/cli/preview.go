@@ -196,7 +196,7 @@ func (p *previewer) observe(ctx context.Context, xr *objects.Object) (map[string
 		}
 		// As in Crossplane, resources with another controller are not composed by the composite resource.
 		if u != nil && metav1.IsControlledBy(u, xr) {
-			observed[u.GetAnnotations()[annotationResourceName]] = u
+			observed[u.GetAnnotations()[objects.AnnotationResourceName]] = u
 		}
 	}
 	return observed, nil
@@ -252,9 +252,6 @@ func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer
 	return nil, errors.New("the function always requires more resources")
 }
 
-// annotationResourceName has the name of a composed resource in the result of the function.
-const annotationResourceName = "crossplane.io/composition-resource-name"
-
 // composedChanges returns the changes of composed resources.
 func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner *objects.Object, observed map[string]*objects.Object) ([]change, error) {
 	var out []change
@@ -277,7 +274,7 @@ func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner *object
 		want.SetGenerateName(live.GetGenerateName())
 		want.SetOwnerReferences(live.GetOwnerReferences())
 		copyMetadata(want, live, "labels", "crossplane.io/composite", objects.LabelClaim, "crossplane.io/claim-namespace")
-		copyMetadata(want, live, "annotations", annotationResourceName)
+		copyMetadata(want, live, "annotations", objects.AnnotationResourceName)
 		fields, err := p.merger.apply(live, want, "apiextensions.crossplane.io/composed", "")
 		if err != nil {
 			return nil, err
@@ -318,11 +315,11 @@ func desiredStatus(xr *objects.Object, rsp *fnv1.RunFunctionResponse) *objects.O
 	want.SetNamespace(xr.GetNamespace())
 	want.SetName(xr.GetName())
 	want.SetResourceVersion("") // A preview must not fail if the object changes meanwhile.
-	observed := objects.Field[xpv2.ConditionedStatus](xr, "status")
+	conditions := objects.Field[xpv2.ConditionedStatus](xr, "status")
 	update := func(t xpv2.ConditionType, status corev1.ConditionStatus, reason xpv2.ConditionReason, message string) {
-		c := observed.GetCondition(t) // Keep its time and generation, which are not worth a report.
+		c := conditions.GetCondition(t) // Keep its time and generation, which are not worth a report.
 		c.Status, c.Reason, c.Message = status, reason, message
-		observed.SetConditions(c)
+		conditions.SetConditions(c)
 	}
 	statuses := map[fnv1.Status]corev1.ConditionStatus{
 		fnv1.Status_STATUS_CONDITION_TRUE: corev1.ConditionTrue, fnv1.Status_STATUS_CONDITION_FALSE: corev1.ConditionFalse,
@@ -337,8 +334,8 @@ func desiredStatus(xr *objects.Object, rsp *fnv1.RunFunctionResponse) *objects.O
 		update(xpv2.TypeReady, corev1.ConditionFalse, xpv2.ReasonCreating, "")
 	case fnv1.Ready_READY_UNSPECIFIED: // Crossplane checks the composed resources.
 	}
-	if len(observed.Conditions) > 0 {
-		_ = unstructured.SetNestedField(want.Object, normalize(observed.Conditions), "status", "conditions") // The status is a map.
+	if len(conditions.Conditions) > 0 {
+		_ = unstructured.SetNestedField(want.Object, normalize(conditions.Conditions), "status", "conditions") // The status is a map.
 	}
 	return want
 }

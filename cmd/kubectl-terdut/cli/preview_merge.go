@@ -178,7 +178,9 @@ func differences(field string, from, to any) []fieldChange {
 		return nil
 	}
 	before, after := children(from), children(to)
-	if before == nil || after == nil {
+	// An index does not identify an item if the list has grown or shrunk.
+	indexesShifted := len(before) != len(after) && (before["[0]"] != nil || after["[0]"] != nil)
+	if before == nil || after == nil || indexesShifted {
 		f := fieldChange{Field: strings.TrimPrefix(field, "."), added: from == nil, removed: to == nil}
 		if before == nil && after == nil && !confidential.MatchString(f.Field) {
 			f.From, f.To = from, to

@@ -13,8 +13,9 @@ func TestPreviewNamesChangedFields(t *testing.T) {
 		"AddedObject":       {"{}", "{a: {b: 1}}", "[a: added]"},
 		"ItemsByName":       {"{l: [{name: a}, {name: b, v: 1}]}", "{l: [{name: b, v: 2}]}", "[l[a]: removed l[b].v: 1 -> 2]"},
 		"ItemsWithSameName": {"{l: [{name: a, v: 1}, {name: a, v: 2}]}", "{l: [{name: a, v: 3}, {name: a, v: 4}]}", "[l[a].v: 1 -> 3 l[a][1].v: 2 -> 4]"},
-		"ItemsByIndex":      {"{l: [a]}", "{l: [b, c]}", "[l[0]: a -> b l[1]: added, c]"},
-		"Confidential":      {"{args: [a], env: [{name: A, value: a}]}", "{args: [a, b], env: [{name: A, value: b}]}", "[args[1]: added env[A].value: changed]"},
+		"ItemsByIndex":      {"{l: [a, c]}", "{l: [b, c]}", "[l[0]: a -> b]"},
+		"ShiftedIndexes":    {"{l: [a, b, c]}", "{l: [b, c]}", "[l: changed]"},
+		"Confidential":      {"{args: [a], env: [{name: A, value: a}]}", "{args: [b], env: [{name: A, value: b}]}", "[args[0]: changed env[A].value: changed]"},
 		"SameQuantity":      {"{r: {limits: {memory: 1Gi}}}", "{r: {limits: {memory: 1024Mi}}}", "[]"},
 	} {
 		var from, to any

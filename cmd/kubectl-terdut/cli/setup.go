@@ -117,8 +117,9 @@ func (s *setup) run(ctx context.Context, _ []string) (err error) {
 	if s.dryRun {
 		return nil
 	}
+	deadline := time.Now().Add(s.timeout)
 	for _, gvk := range configKinds {
-		config, err := s.waitFor(ctx, gvk, "", "default", s.timeout, func(o *objects.Object) (bool, error) { return o.IsReady(), nil })
+		config, err := s.waitFor(ctx, gvk, "", "default", time.Until(deadline), func(o *objects.Object) (bool, error) { return o.IsReady(), nil })
 		if errors.Is(err, errTimeout) {
 			s.printf("\n%s", diagnosis.Explain(ctx, s.kube, config, s.Now()))
 			return exit(exitProblem)

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"context"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -50,10 +51,9 @@ func rootCause(o *objects.Object) problem {
 	}
 	causes := composedCauses(o)
 	// A composite resource often copies the reason of a composed resource. Find the original. Several
-	// can have this reason, so prefer the kinds from which the condition gets its reasons.
+	// can have this reason, so prefer those from which the condition gets its reasons.
 	sameReason := slices.DeleteFunc(slices.Clone(causes), func(p problem) bool { return p.Reason != own.Reason })
-	sources := o.Reasons().Includes[own.conditionType()]
-	if i := slices.IndexFunc(sameReason, func(p problem) bool { return slices.Contains(sources, p.object.Reasons()) }); i >= 0 {
+	if i := slices.IndexFunc(sameReason, own.canComeFrom); i >= 0 {
 		return sameReason[i]
 	}
 	if len(sameReason) > 0 {
@@ -63,6 +63,16 @@ func rootCause(o *objects.Object) problem {
 		return causes[0]
 	}
 	return own
+}
+
+// canComeFrom reports whether the condition of a composite resource gets its reasons from the object of
+// another problem. Of the conditions of a Tenant, only LoginsReady is about additional logins.
+func (p problem) canComeFrom(composed problem) bool {
+	conditionType := p.conditionType()
+	sourceKind := slices.Contains(p.object.Reasons().Includes[conditionType], composed.object.Reasons())
+	name := composed.object.GetAnnotations()[objects.AnnotationResourceName]
+	ofLogin := strings.HasPrefix(name, "login-") || strings.HasPrefix(name, "credential-") // The owner's is "credential".
+	return sourceKind && ofLogin == (conditionType == v1alpha1.TypeLoginsReady)
 }
 
 // composedCauses returns the problems of the composed resources, except steps that only wait. A

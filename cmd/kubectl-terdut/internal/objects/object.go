@@ -38,6 +38,9 @@ type Object struct {
 	Composed []*Object
 }
 
+// AnnotationResourceName has the name that a composition function gave a composed resource.
+const AnnotationResourceName = "crossplane.io/composition-resource-name"
+
 // Field returns a field of an object. It is empty if the field is missing or has another type.
 func Field[T any](o *Object, path ...string) T {
 	var out struct{ Value T } // The converter only decodes into structs.
