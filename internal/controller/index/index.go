@@ -40,7 +40,7 @@ const (
 
 // ConfigBySecret finds both kinds of on-call provider configs by the Secret with their API key, as
 // "namespace/name".
-const ConfigBySecret = "spec.secretRef"
+const ConfigBySecret = "configSecret"
 
 // Add adds the indexes of a kind, if it has any. Call it once, before the cache watches that kind.
 func Add(mgr ctrl.Manager, kind schema.GroupVersionKind) error {

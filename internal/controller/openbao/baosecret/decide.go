@@ -69,7 +69,7 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 
 	rot := planRotation(params, secret, f.owner, f.rotationWritten)
 	data, dataChanged, err := desired(values{
-		items: params.Data, current: secret.data, sources: f.sources, generatedKeys: recordedKeys(secret), rotate: rot.newValues, recreate: recreate,
+		items: params.Data, current: secret.data, sources: f.sources, generatedHashes: recordedHashes(secret), rotate: rot.newValues, recreate: recreate,
 	})
 	if err != nil {
 		return nil, connect.WithReason(err, connect.ReasonOf(err, v1alpha1.ReasonTemplateFailed))
@@ -84,7 +84,7 @@ func planWrites(params v1alpha1.BaoSecretParameters, f *facts, rot rotationPlan,
 	before := markTags(f.owner)
 	before[openbao.TagRetained] = "" // The KV secret has an owner, so it is not retained any more.
 	maps.Copy(before, rot.before)
-	rot.after[tagGenerated] = generatedKeys(params.Data, data)
+	rot.after[tagGenerated] = generatedTag(params.Data, data)
 
 	if dataChanged {
 		p.data, p.tagsAfterData = data, rot.after

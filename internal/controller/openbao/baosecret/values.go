@@ -23,8 +23,8 @@ type values struct {
 	current map[string]json.RawMessage
 	// sources are the values from Secrets, by key.
 	sources map[string]string
-	// generatedKeys are the hashes of the keys that had generated values.
-	generatedKeys []string
+	// generatedHashes are the hashes of the keys that had generated values.
+	generatedHashes []string
 	// rotate replaces all generated values.
 	rotate bool
 	// recreate replaces generated values that were lost.
@@ -83,7 +83,7 @@ func (v values) generated(i v1alpha1.DataItem) (string, error) {
 	if current != "" && !v.rotate {
 		return current, nil
 	}
-	hadValue := exists || slices.Contains(v.generatedKeys, keyHash(i.Key))
+	hadValue := exists || slices.Contains(v.generatedHashes, keyHash(i.Key))
 	if hadValue && !v.rotate && !v.recreate {
 		err := fmt.Errorf("generated key %q was removed from the KV secret, or is not a string: restore an earlier version, rotate the KV secret, "+
 			"or ask an administrator to allow a new value with recreate in spec.adoptions of the provider config", i.Key)
@@ -96,9 +96,9 @@ func (v values) generated(i v1alpha1.DataItem) (string, error) {
 	return text, nil
 }
 
-// generatedKeys returns the value of tagGenerated. It has hashes, because the names of the keys can
+// generatedTag returns the value of tagGenerated. It has hashes, because the names of the keys can
 // exceed the size limit of custom metadata.
-func generatedKeys(items []v1alpha1.DataItem, data map[string]json.RawMessage) string {
+func generatedTag(items []v1alpha1.DataItem, data map[string]json.RawMessage) string {
 	var hashes []string
 	for _, i := range items {
 		if _, ok := data[i.Key]; ok && i.Generate != nil {
@@ -109,8 +109,8 @@ func generatedKeys(items []v1alpha1.DataItem, data map[string]json.RawMessage) s
 	return strings.Join(hashes, " ")
 }
 
-// recordedKeys returns the hashes in tagGenerated. They do not apply to a KV secret without versions.
-func recordedKeys(secret kvSecret) []string {
+// recordedHashes returns the hashes in tagGenerated. They do not apply to a KV secret without versions.
+func recordedHashes(secret kvSecret) []string {
 	if secret.version() == 0 {
 		return nil
 	}

@@ -92,12 +92,12 @@ func TestDesired(t *testing.T) {
 		"empty password":                {values: values{items: items{random("pass")}, current: raw("pass", `""`)}},
 		"password that is not a string": {values: values{items: items{random("pass")}, current: raw("pass", `{"v":"`+sentinel+`"}`)}},
 		"removed password": {values: values{items: items{random("second"), random("pass")}, current: raw("second", `"kept"`),
-			generatedKeys: []string{keyHash("pass")}}},
+			generatedHashes: []string{keyHash("pass")}}},
 		"empty password, rotation": {values{items: items{random("pass")}, current: raw("pass", `""`), rotate: true},
 			map[string]string{"pass": "generated"}, true},
 		"lost passwords, recreate": {
 			values{items: items{random("kept"), random("pass"), random("empty")}, current: raw("kept", `"kept"`, "empty", `""`),
-				generatedKeys: []string{keyHash("pass")}, recreate: true},
+				generatedHashes: []string{keyHash("pass")}, recreate: true},
 			map[string]string{"kept": `"kept"`, "pass": "generated", "empty": "generated"}, true,
 		},
 	} {
@@ -125,10 +125,10 @@ func TestDesired(t *testing.T) {
 // of many long keys are valid metadata.
 func TestGeneratedKeys(t *testing.T) {
 	items := []v1alpha1.DataItem{fixed("user", "shop"), random("pass"), random("new")}
-	hashes := generatedKeys(items, raw("user", `"shop"`, "pass", `"x"`))
+	hashes := generatedTag(items, raw("user", `"shop"`, "pass", `"x"`))
 	r := kvSecret{metadata: &openbao.Metadata{CurrentVersion: 2, CustomMetadata: map[string]string{tagGenerated: hashes}}, data: raw("user", `"shop"`)}
-	if diff := cmp.Diff([]string{keyHash("pass")}, recordedKeys(r)); diff != "" {
-		t.Errorf("recordedKeys(...): -want, +got:\n%s", diff)
+	if diff := cmp.Diff([]string{keyHash("pass")}, recordedHashes(r)); diff != "" {
+		t.Errorf("recordedHashes(...): -want, +got:\n%s", diff)
 	}
 
 	items, long := nil, raw()
@@ -137,7 +137,7 @@ func TestGeneratedKeys(t *testing.T) {
 		items, long[k] = append(items, random(k)), openbao.Text("x")
 	}
 	const maxValue = 512 // The server's limit for a value of the custom metadata.
-	if tag := generatedKeys(items, long); len(tag) > maxValue || len(strings.Fields(tag)) != 64 {
+	if tag := generatedTag(items, long); len(tag) > maxValue || len(strings.Fields(tag)) != 64 {
 		t.Errorf("64 long keys: %q", tag)
 	}
 }

@@ -108,7 +108,7 @@ func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 }
 
 // next returns the transition that is due, by the clock of the server. The first case that matches applies.
-// delivered says whether the Secret has the current credential, and loginVerified whether the status says so.
+// delivered is true if the Secret has the current credential. loginVerified is the condition LoginVerified.
 func (p *previousLogin) next(delivered, loginVerified bool) transition {
 	overlap, now := p.status(delivered), p.server.Time
 	minOverlapOver := overlap.KeptUntil != nil && !overlap.KeptUntil.After(now)
