@@ -10,17 +10,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 // TestTenant verifies that the database and the KV secret belong to the claim: they stay if its
 // composite is deleted, and are deleted with the claim.
 func TestTenant(t *testing.T) {
 	t.Parallel()
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	database := ns + "_orders"
 	observe(t, tenantKind, ns, func(u *unstructured.Unstructured) error {
 		want, _, _ := unstructured.NestedInt64(u.Object, "spec", "connectionLimit")
-		if status, _ := condition(u, "Ready"); status != "True" || u.GetDeletionTimestamp() != nil {
+		if onplane.Condition(u, "Ready").Status != "True" || u.GetDeletionTimestamp() != nil {
 			return nil
 		}
 		// The test only increases the limit, so the server can be ahead of the event.
@@ -29,7 +31,7 @@ func TestTenant(t *testing.T) {
 		}
 		return nil
 	})
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: "+
+	p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: "+
 		"{deletionPolicy: Delete, connectionLimit: 7, database: %s}", ns, database)
 	claim := ready(t, tenantKind, ns, "orders")
 	first := externalResourcesOf(t, ns, "orders", database)
@@ -61,7 +63,7 @@ func TestTenant(t *testing.T) {
 		t.Fatal(err)
 	}
 	gone(t, claim)
-	eventually(t, "the database and the KV secret to be deleted", func(context.Context) error {
+	p.Eventually(t, "the database and the KV secret to be deleted", func(context.Context) error {
 		if diff := cmp.Diff(externalResources{}, externalResourcesOf(t, ns, "orders", database)); diff != "" {
 			return fmt.Errorf("-want, +got:\n%s", diff)
 		}
@@ -72,13 +74,13 @@ func TestTenant(t *testing.T) {
 // TestSecretContract verifies that the status is always about the current generation of the claim.
 func TestSecretContract(t *testing.T) {
 	t.Parallel()
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	observe(t, contractKind, ns, func(u *unstructured.Unstructured) error {
 		rules, _, _ := unstructured.NestedSlice(u.Object, "spec", "requiredKeys")
 		length, _ := rules[0].(map[string]any)["minLength"].(int64)
 		want := map[bool]string{true: "True", false: "False"}[length <= 8]
-		if got, reason := condition(u, "Satisfied"); got != want && got != "Unknown" && got != "" {
-			return fmt.Errorf("Satisfied is %s with reason %s for minLength %d", got, reason, length)
+		if c := onplane.Condition(u, "Satisfied"); string(c.Status) != want && c.Status != "Unknown" && c.Status != "" {
+			return fmt.Errorf("Satisfied is %s with reason %s for minLength %d", c.Status, c.Reason, length)
 		}
 		return nil
 	})
@@ -91,12 +93,12 @@ func TestSecretContract(t *testing.T) {
 		if i%2 == 1 {
 			length, want = 20, "False"
 		}
-		apply(t, `
+		p.Applyf(t, `
 apiVersion: terdut.ryuvia.com/v1alpha1
 kind: SecretContract
 metadata: {namespace: %s, name: orders}
 spec: {secretRef: {name: orders-db}, requiredKeys: [{name: password, minLength: %d}], checkRequest: "%d"}`, ns, length, i)
-		u := waitCondition(t, object(contractKind, ns, "orders"), "Satisfied", want)
+		u := waitCondition(t, onplane.Object(contractKind, ns, "orders"), "Satisfied", want)
 		if got := field(u, "status", "checkRequest"); got != fmt.Sprint(i) {
 			t.Errorf("checkRequest is %q, want %d", got, i)
 		}
@@ -118,8 +120,8 @@ func TestTerdutServer(t *testing.T) {
 		t.Errorf("endpoint is %q", got)
 	}
 	for _, c := range []string{"DatabaseReady", "ServerReady", "Bootstrapped", "TeamsReady", "DatabaseCredentialCurrent"} {
-		if status, reason := condition(u, c); status != "True" {
-			t.Errorf("%s is %s with reason %s", c, status, reason)
+		if got := onplane.Condition(u, c); got.Status != "True" {
+			t.Errorf("%s is %s with reason %s", c, got.Status, got.Reason)
 		}
 	}
 	if got := field(ready(t, teamKind, "shop", "shop"), "spec", "resourceRef", "kind"); got != "XTerdutTeam" {
@@ -127,7 +129,7 @@ func TestTerdutServer(t *testing.T) {
 	}
 
 	// The server cannot be recreated while teams of other namespaces use it.
-	team := object(teamKind, "shop", "shop")
+	team := onplane.Object(teamKind, "shop", "shop")
 	if err := p.Client.Delete(t.Context(), team); err != nil {
 		t.Fatal(err)
 	}

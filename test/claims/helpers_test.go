@@ -7,9 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,46 +16,8 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
 
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
-
-// namespace creates a namespace for a test.
-func namespace(t *testing.T) string {
-	t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "claims-"}}
-	if err := p.Client.Create(t.Context(), ns); err != nil {
-		t.Fatalf("cannot create namespace: %v", err)
-	}
-	t.Cleanup(func() {
-		if err := p.Client.Delete(context.Background(), ns); err != nil {
-			t.Errorf("cannot delete namespace: %v", err)
-		}
-	})
-	return ns.Name
-}
-
-func eventually(t *testing.T, what string, check func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
-	defer cancel()
-	if err := p.WaitFor(ctx, what, check); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func apply(t *testing.T, format string, args ...any) {
-	t.Helper()
-	if err := p.Apply(t.Context(), fmt.Appendf(nil, format, args...)); err != nil {
-		t.Fatalf("cannot apply: %v", err)
-	}
-}
-
-func object(gvk schema.GroupVersionKind, ns, name string) *unstructured.Unstructured {
-	u := &unstructured.Unstructured{}
-	u.SetGroupVersionKind(gvk)
-	u.SetNamespace(ns)
-	u.SetName(name)
-	return u
-}
 
 func field(u *unstructured.Unstructured, path ...string) string {
 	s, _, _ := unstructured.NestedString(u.Object, path...)
@@ -69,32 +29,21 @@ func observedGeneration(u *unstructured.Unstructured) int64 {
 	return g
 }
 
-// condition returns the status and the reason of a condition.
-func condition(u *unstructured.Unstructured, conditionType string) (status, reason string) {
-	list, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	for _, c := range list {
-		if m, ok := c.(map[string]any); ok && m["type"] == conditionType {
-			return fmt.Sprint(m["status"]), fmt.Sprint(m["reason"])
-		}
-	}
-	return "", ""
-}
-
 // ready waits until a claim is Ready for its current generation.
 func ready(t *testing.T, gvk schema.GroupVersionKind, ns, name string) *unstructured.Unstructured {
 	t.Helper()
-	return waitCondition(t, object(gvk, ns, name), "Ready", "True")
+	return waitCondition(t, onplane.Object(gvk, ns, name), "Ready", "True")
 }
 
 // waitCondition waits until a condition of a claim has a status for its current generation.
 func waitCondition(t *testing.T, u *unstructured.Unstructured, conditionType, want string) *unstructured.Unstructured {
 	t.Helper()
-	eventually(t, fmt.Sprintf("%s %s to have %s=%s", u.GetKind(), u.GetName(), conditionType, want), func(ctx context.Context) error {
+	p.Eventually(t, fmt.Sprintf("%s %s to have %s=%s", u.GetKind(), u.GetName(), conditionType, want), func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 			return err
 		}
-		if got, reason := condition(u, conditionType); got != want || observedGeneration(u) != u.GetGeneration() {
-			return fmt.Errorf("it is %s with reason %s for generation %d of %d", got, reason, observedGeneration(u), u.GetGeneration())
+		if c := onplane.Condition(u, conditionType); string(c.Status) != want || observedGeneration(u) != u.GetGeneration() {
+			return fmt.Errorf("it is %s with reason %s for generation %d of %d", c.Status, c.Reason, observedGeneration(u), u.GetGeneration())
 		}
 		return nil
 	})
@@ -104,7 +53,7 @@ func waitCondition(t *testing.T, u *unstructured.Unstructured, conditionType, wa
 // gone waits until an object is deleted.
 func gone(t *testing.T, u client.Object) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("%T %s to be deleted", u, u.GetName()), func(ctx context.Context) error {
+	p.Eventually(t, fmt.Sprintf("%T %s to be deleted", u, u.GetName()), func(ctx context.Context) error {
 		err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u)
 		if kerrors.IsNotFound(err) {
 			return nil
@@ -118,7 +67,7 @@ func composite(t *testing.T, claim *unstructured.Unstructured) *unstructured.Uns
 	t.Helper()
 	gvk := claim.GroupVersionKind()
 	gvk.Kind = "X" + gvk.Kind
-	xr := object(gvk, "", field(claim, "spec", "resourceRef", "name"))
+	xr := onplane.Object(gvk, "", field(claim, "spec", "resourceRef", "name"))
 	if err := p.Client.Get(t.Context(), client.ObjectKeyFromObject(xr), xr); err != nil {
 		t.Fatalf("cannot get composite: %v", err)
 	}
@@ -128,7 +77,7 @@ func composite(t *testing.T, claim *unstructured.Unstructured) *unstructured.Uns
 // waitRecreated waits until a composite was recreated and is Ready.
 func waitRecreated(t *testing.T, xr *unstructured.Unstructured) {
 	t.Helper()
-	eventually(t, "the composite to be recreated", func(ctx context.Context) error {
+	p.Eventually(t, "the composite to be recreated", func(ctx context.Context) error {
 		recreated := xr.DeepCopy()
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(xr), recreated); err != nil {
 			return err
@@ -136,8 +85,8 @@ func waitRecreated(t *testing.T, xr *unstructured.Unstructured) {
 		if recreated.GetUID() == xr.GetUID() {
 			return errors.New("it is still the old one")
 		}
-		if status, reason := condition(recreated, "Ready"); status != "True" {
-			return fmt.Errorf("it is not Ready: %s", reason)
+		if c := onplane.Condition(recreated, "Ready"); c.Status != "True" {
+			return fmt.Errorf("it is not Ready: %s", c.Reason)
 		}
 		return nil
 	})

@@ -6,20 +6,16 @@ package claims
 import (
 	"os"
 	"testing"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
-// waitTimeout is the timeout for each condition.
-const waitTimeout = 5 * time.Minute
-
-var p *product.Product
+var p onplane.Product
 
 func TestMain(m *testing.M) {
 	os.Exit(onplane.Tests{
-		Name: "claims", Parallel: 8, Started: func(started *product.Product) { p = started },
+		Name: "claims", Parallel: 8, Started: func(started onplane.Product) { p = started },
 		Options: func(string) (product.Options, error) {
 			return product.Options{ProviderArgs: []string{"--poll-interval=2s"}, Flavour: product.FlavourClaims}, nil
 		},

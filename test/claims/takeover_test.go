@@ -17,15 +17,16 @@ import (
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 // TestTakeOver verifies that other claims and forged composites cannot get the data of a Tenant.
 func TestTakeOver(t *testing.T) {
 	t.Parallel()
-	ns, other := namespace(t), namespace(t)
+	ns, other := p.NewNamespace(t), p.NewNamespace(t)
 	database := ns + "_orders"
 	const manifest = "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: %s}\nspec: {deletionPolicy: Delete, database: %s%s}"
-	apply(t, manifest, ns, "orders", database, "")
+	p.Applyf(t, manifest, ns, "orders", database, "")
 	claim := ready(t, tenantKind, ns, "orders")
 	xr := composite(t, claim)
 	first := externalResourcesOf(t, ns, "orders", database)
@@ -40,10 +41,10 @@ func TestTakeOver(t *testing.T) {
 	}
 
 	// A claim of another namespace refers to the composite.
-	apply(t, manifest, other, "thief", database, fmt.Sprintf(", resourceRef: {apiVersion: terdut.ryuvia.com/v1alpha1, kind: XTenant, name: %s}", xr.GetName()))
-	refused(t, object(tenantKind, other, "thief"), "refusing to operate on composite resource")
+	p.Applyf(t, manifest, other, "thief", database, fmt.Sprintf(", resourceRef: {apiVersion: terdut.ryuvia.com/v1alpha1, kind: XTenant, name: %s}", xr.GetName()))
+	refused(t, onplane.Object(tenantKind, other, "thief"), "refusing to operate on composite resource")
 	// A forged composite refers to the claim. It must not compose anything.
-	forged := object(xr.GroupVersionKind(), "", ns+"-forged")
+	forged := onplane.Object(xr.GroupVersionKind(), "", ns+"-forged")
 	forged.Object["spec"] = map[string]any{"deletionPolicy": "Delete", "database": database, "claimRef": xr.Object["spec"].(map[string]any)["claimRef"]}
 	if err := p.Client.Create(t.Context(), forged); err != nil {
 		t.Fatalf("cannot create composite: %v", err)
@@ -69,7 +70,7 @@ func TestTakeOver(t *testing.T) {
 	if err := p.Client.Update(t.Context(), claim); err != nil {
 		t.Fatalf("cannot replace claim: %v", err)
 	}
-	eventually(t, "the claim to have another composite", func(ctx context.Context) error {
+	p.Eventually(t, "the claim to have another composite", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
 			return err
 		}
@@ -84,9 +85,9 @@ func TestTakeOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	gone(t, xr)
-	eventually(t, "the new composite to be Ready", func(context.Context) error {
-		if status, reason := condition(composite(t, claim), "Ready"); status != "True" {
-			return fmt.Errorf("it is not Ready: %s", reason)
+	p.Eventually(t, "the new composite to be Ready", func(context.Context) error {
+		if c := onplane.Condition(composite(t, claim), "Ready"); c.Status != "True" {
+			return fmt.Errorf("it is not Ready: %s", c.Reason)
 		}
 		return nil
 	})
@@ -94,7 +95,7 @@ func TestTakeOver(t *testing.T) {
 	untouched("the old composite was deleted")
 
 	// The claim is deleted and recreated.
-	if err := p.Client.Delete(t.Context(), object(tenantKind, other, "thief")); err != nil {
+	if err := p.Client.Delete(t.Context(), onplane.Object(tenantKind, other, "thief")); err != nil {
 		t.Fatal(err)
 	}
 	patch(t, claim, `{"spec": {"deletionPolicy": "Retain"}}`)
@@ -104,15 +105,15 @@ func TestTakeOver(t *testing.T) {
 	}
 	gone(t, claim)
 	first.State, first.Retained = "retained", true
-	eventually(t, "the database and the KV secret to be retained", func(context.Context) error {
+	p.Eventually(t, "the database and the KV secret to be retained", func(context.Context) error {
 		if diff := cmp.Diff(first, externalResourcesOf(t, ns, "orders", database)); diff != "" {
 			return fmt.Errorf("-want, +got:\n%s", diff)
 		}
 		return nil
 	})
-	apply(t, manifest, ns, "orders", database, "")
-	eventually(t, "the recreated claim to report Conflict", func(ctx context.Context) error {
-		u := object(tenantKind, ns, "orders")
+	p.Applyf(t, manifest, ns, "orders", database, "")
+	p.Eventually(t, "the recreated claim to report Conflict", func(ctx context.Context) error {
+		u := onplane.Object(tenantKind, ns, "orders")
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 			return err
 		}
@@ -127,7 +128,7 @@ func TestTakeOver(t *testing.T) {
 // refused waits until condition Synced of a claim or composite is False with a message.
 func refused(t *testing.T, u *unstructured.Unstructured, why string) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("%s %s to be refused", u.GetKind(), u.GetName()), func(ctx context.Context) error {
+	p.Eventually(t, fmt.Sprintf("%s %s to be refused", u.GetKind(), u.GetName()), func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 			return err
 		}
@@ -154,7 +155,7 @@ func TestOtherFlavour(t *testing.T) {
 	if err := p.Client.Create(t.Context(), second); err != nil {
 		t.Fatalf("cannot create Configuration: %v", err)
 	}
-	eventually(t, "the second Configuration to be refused", func(ctx context.Context) error {
+	p.Eventually(t, "the second Configuration to be refused", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(second), second); err != nil {
 			return err
 		}

@@ -27,11 +27,11 @@ var crossplaneArgs = []string{"--circuit-breaker-burst=100000"}
 var flavour = product.Flavour(os.Getenv("TERDUT_E2E_FLAVOUR"))
 
 // p is shared by all tests.
-var p *product.Product
+var p onplane.Product
 
 func TestMain(m *testing.M) {
 	os.Exit(onplane.Tests{
-		Name: "e2e", Parallel: 10, Started: func(started *product.Product) {
+		Name: "e2e", Parallel: 10, Started: func(started onplane.Product) {
 			p = started
 			// kubectl terdut logs in as an administrator.
 			for name, value := range map[string]string{"PGUSER": p.Plane.Postgres.Superuser, "PGPASSWORD": p.Plane.Postgres.Password,

@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
-	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 // TestPermissions verifies that the bindings of the provider and of Crossplane match docs/platform/security.md
@@ -78,7 +77,7 @@ func mayNot(t *testing.T, user, ns string) {
 // its role.
 func standIn(t *testing.T, provider rbacv1.Subject) {
 	t.Helper()
-	rev, d, err := onplane.StandIn(t.Context(), p, provider.Name)
+	rev, d, err := p.StandIn(t.Context(), provider.Name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ import (
 // TestGrants verifies that a Secret is read only with a matching SecretAccessGrant, and that
 // findings are removed when the grant is deleted.
 func TestGrants(t *testing.T) {
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	secret(t, ns, map[string]string{"username": "shop"})
 	const rules = "requiredKeys: [{name: username}, {name: password}]"
 	uid := contract(t, ns, rules)
@@ -45,7 +45,7 @@ func TestGrants(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := grant(t, ns, "orders", uid, "required", "nonEmpty")
-	eventually(t, "the contract to have findings", func(context.Context) error {
+	p.Eventually(t, "the contract to have findings", func(context.Context) error {
 		found := verdict(t, ns, "False MissingRequiredKey")
 		if len(found.MissingKeys) != 1 || found.ObservedSecret == nil {
 			return fmt.Errorf("got %+v, want the missing key and observedSecret", found)
@@ -54,7 +54,7 @@ func TestGrants(t *testing.T) {
 	})
 	byHandIs := func(want string) {
 		t.Helper()
-		eventually(t, "the SecretCheck without a contract to have reason "+want, func(ctx context.Context) error {
+		p.Eventually(t, "the SecretCheck without a contract to have reason "+want, func(ctx context.Context) error {
 			if err := p.Client.Get(ctx, client.ObjectKeyFromObject(byHand), byHand); err != nil {
 				return err
 			}
@@ -80,7 +80,7 @@ func TestGrants(t *testing.T) {
 	if err := p.Client.Patch(t.Context(), changed, client.MergeFrom(&composed.Items[i])); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the changed SecretCheck to be refused", func(ctx context.Context) error {
+	p.Eventually(t, "the changed SecretCheck to be refused", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(changed), changed); err != nil {
 			return err
 		}
@@ -99,7 +99,7 @@ func TestGrants(t *testing.T) {
 	if err := p.Client.Delete(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the findings to be removed", func(context.Context) error {
+	p.Eventually(t, "the findings to be removed", func(context.Context) error {
 		left := verdict(t, ns, "False AccessNotApproved")
 		if len(left.MissingKeys) > 0 || left.MissingKeyCount > 0 || len(left.Violations) > 0 || left.ObservedSecret != nil {
 			return fmt.Errorf("the status still has them: %+v", left)
@@ -114,7 +114,7 @@ func TestGrants(t *testing.T) {
 	if err := p.Client.Delete(t.Context(), old); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the contract to be deleted", func(ctx context.Context) error {
+	p.Eventually(t, "the contract to be deleted", func(ctx context.Context) error {
 		err := p.Client.Get(ctx, client.ObjectKeyFromObject(old), old)
 		if err == nil {
 			return errors.New("it still exists")
@@ -132,7 +132,7 @@ func TestGrants(t *testing.T) {
 // TestAudit verifies with the audit log of the API server and the provider's memory that a Secret
 // without a grant is never read.
 func TestAudit(t *testing.T) {
-	ns, granted := namespace(t), namespace(t)
+	ns, granted := p.NewNamespace(t), p.NewNamespace(t)
 	// The value must not be a constant of this program.
 	value := strings.Join([]string{"sentinel", ns, "of", "the", "audit"}, "-")
 	secret(t, ns, map[string]string{"password": value})
@@ -225,7 +225,7 @@ func TestPermissions(t *testing.T) {
 // TestDegradation verifies that a contract reports missing permissions and a missing API, and
 // recovers by itself.
 func TestDegradation(t *testing.T) {
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	secret(t, ns, map[string]string{"password": "x"})
 	uid := contract(t, ns, "requiredKeys: [{name: password}], externalSecretRef: {name: source}, policy: {requireExternalSecretReady: true}")
 	grant(t, ns, "orders", uid, "required", "nonEmpty")
@@ -235,7 +235,7 @@ func TestDegradation(t *testing.T) {
 	role := &rbacv1.ClusterRole{}
 	change := func(f func()) {
 		t.Helper()
-		eventually(t, "the role to be changed", func(ctx context.Context) error {
+		p.Eventually(t, "the role to be changed", func(ctx context.Context) error {
 			if err := p.Client.Get(ctx, types.NamespacedName{Name: "provider-terdut"}, role); err != nil {
 				return err
 			}
@@ -267,7 +267,7 @@ func TestDegradation(t *testing.T) {
 		t.Fatal(err)
 	}
 	verdict(t, ns, "Unknown ExternalSecretAPINotAvailable")
-	eventually(t, "the CustomResourceDefinition to be restored", func(ctx context.Context) error {
+	p.Eventually(t, "the CustomResourceDefinition to be restored", func(ctx context.Context) error {
 		return p.Client.Create(ctx, restored)
 	})
 	verdict(t, ns, "False ExternalSecretNotFound")
@@ -275,7 +275,7 @@ func TestDegradation(t *testing.T) {
 
 // TestRapidChanges verifies that the verdict is about the last of many changes.
 func TestRapidChanges(t *testing.T) {
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	s := secret(t, ns, map[string]string{"password": "x"})
 	uid := contract(t, ns, "requiredKeys: [{name: password, minLength: 3}]")
 	grant(t, ns, "orders", uid, "required", "nonEmpty", "minLength")

@@ -20,41 +20,10 @@ import (
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 )
 
-// namespace creates a namespace for a test.
-func namespace(t *testing.T) string {
-	t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "grants-"}}
-	if err := p.Client.Create(t.Context(), ns); err != nil {
-		t.Fatalf("cannot create namespace: %v", err)
-	}
-	t.Cleanup(func() {
-		if err := p.Client.Delete(context.Background(), ns); err != nil {
-			t.Errorf("cannot delete namespace: %v", err)
-		}
-	})
-	return ns.Name
-}
-
-func eventually(t *testing.T, what string, check func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
-	defer cancel()
-	if err := p.WaitFor(ctx, what, check); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func apply(t *testing.T, format string, args ...any) {
-	t.Helper()
-	if err := p.Apply(t.Context(), fmt.Appendf(nil, format, args...)); err != nil {
-		t.Fatalf("cannot apply: %v", err)
-	}
-}
-
 // contract applies a SecretContract named orders for the Secret orders-db, and returns its uid.
 func contract(t *testing.T, ns, spec string) types.UID {
 	t.Helper()
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: orders, namespace: %s}\nspec: "+
+	p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {name: orders, namespace: %s}\nspec: "+
 		"{secretRef: {name: orders-db}, %s}", ns, spec)
 	c := &terdutv1alpha1.SecretContract{}
 	if err := p.Client.Get(t.Context(), types.NamespacedName{Namespace: ns, Name: "orders"}, c); err != nil {
@@ -67,7 +36,7 @@ func contract(t *testing.T, ns, spec string) types.UID {
 func verdict(t *testing.T, ns, want string) terdutv1alpha1.SecretContractStatus {
 	t.Helper()
 	out := terdutv1alpha1.SecretContractStatus{}
-	eventually(t, "contract of "+ns+" to be "+want, func(ctx context.Context) error {
+	p.Eventually(t, "contract of "+ns+" to be "+want, func(ctx context.Context) error {
 		u := struct {
 			Metadata metav1.ObjectMeta `json:"metadata"`
 			Status   struct {

@@ -38,7 +38,7 @@ func standby(t *testing.T, pid int) (*process.Process, string) {
 	}
 	t.Cleanup(s.Kill)
 	// A rolling update waits for this before it stops the leader.
-	eventually(t, "the standby to be ready", func(ctx context.Context) error {
+	p.Eventually(t, "the standby to be ready", func(ctx context.Context) error {
 		code, _, err := get(ctx, http.DefaultClient, "http://"+at["HEALTH_ADDRESS"]+"/readyz", "")
 		if err == nil && code != http.StatusOK {
 			return fmt.Errorf("status %d", code)
@@ -51,14 +51,14 @@ func standby(t *testing.T, pid int) (*process.Process, string) {
 // TestLeader verifies that a second provider takes over if the leader hangs or is killed, and that
 // metrics show the leader.
 func TestLeader(t *testing.T) {
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	reader, c := scraper(t, ns), trusting(t)
 	of := fmt.Sprintf(`secret_contract_ready{contract="orders",namespace=%q}`, ns)
 	// is waits until a provider is the leader or the standby. Only the leader exports metrics for
 	// contracts.
 	is := func(address, want string) {
 		t.Helper()
-		eventually(t, "provider at "+address+" to be "+want, func(ctx context.Context) error {
+		p.Eventually(t, "provider at "+address+" to be "+want, func(ctx context.Context) error {
 			code, page, err := get(ctx, c, "https://"+address+"/metrics", reader)
 			if err != nil {
 				return err
@@ -113,7 +113,7 @@ func TestLeader(t *testing.T) {
 	// It continues, notices that it is not the leader any more, and exits. The package runtime
 	// restarts it.
 	wake()
-	eventually(t, "the old leader to exit", func(context.Context) error {
+	p.Eventually(t, "the old leader to exit", func(context.Context) error {
 		if now := provider(t); now.PID == first.PID {
 			return fmt.Errorf("it is still running")
 		}

@@ -8,19 +8,14 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
 	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
-const (
-	// waitTimeout is the timeout for each condition.
-	waitTimeout = 4 * time.Minute
-	// providerUser is the user name of the provider's ServiceAccount.
-	providerUser = "system:serviceaccount:" + local.SystemNamespace + ":provider-terdut"
-)
+// providerUser is the user name of the provider's ServiceAccount.
+const providerUser = "system:serviceaccount:" + local.SystemNamespace + ":provider-terdut"
 
 // auditPolicy logs all requests of the provider for Secrets. For lists it also logs the response,
 // because the test needs its kind.
@@ -40,7 +35,7 @@ rules:
 `
 
 var (
-	p        *product.Product
+	p        onplane.Product
 	auditLog string
 	// certificates is the directory with the TLS certificate that Crossplane creates for the
 	// provider.
@@ -48,7 +43,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	os.Exit(onplane.Tests{Name: "grants", Options: options, Started: func(started *product.Product) { p = started }}.Run(m))
+	os.Exit(onplane.Tests{Name: "grants", Options: options, Started: func(started onplane.Product) { p = started }}.Run(m))
 }
 
 func options(dir string) (product.Options, error) {

@@ -27,7 +27,7 @@ import (
 func provider(t *testing.T) packageruntime.Instance {
 	t.Helper()
 	var out packageruntime.Instance
-	eventually(t, "the provider to run", func(context.Context) error {
+	p.Eventually(t, "the provider to run", func(context.Context) error {
 		for _, i := range p.Runtime.Instances() {
 			if i.Package == product.Provider {
 				out = i
@@ -111,11 +111,11 @@ func get(ctx context.Context, c *http.Client, url, token string) (int, string, e
 // TestMetricsAccess verifies who can read metrics with --metrics-secure, and that there are no
 // profiles.
 func TestMetricsAccess(t *testing.T) {
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	reader, other := scraper(t, ns), token(t, ns, "other", false)
 	i, c := provider(t), trusting(t)
 	url := "https://" + i.MetricsAddress
-	eventually(t, "metrics to be served", func(ctx context.Context) error {
+	p.Eventually(t, "metrics to be served", func(ctx context.Context) error {
 		code, _, err := get(ctx, c, url+"/metrics", reader)
 		if err == nil && code != http.StatusOK {
 			err = fmt.Errorf("status %d", code)
@@ -177,11 +177,11 @@ func TestMetricsAccess(t *testing.T) {
 
 // TestContractMetrics verifies that a contract has metrics while it exists.
 func TestContractMetrics(t *testing.T) {
-	ns := namespace(t)
+	ns := p.NewNamespace(t)
 	reader, c := scraper(t, ns), trusting(t)
 	exported := func(want bool, series string) {
 		t.Helper()
-		eventually(t, fmt.Sprintf("series %s to be exported: %t", series, want), func(ctx context.Context) error {
+		p.Eventually(t, fmt.Sprintf("series %s to be exported: %t", series, want), func(ctx context.Context) error {
 			code, page, err := get(ctx, c, "https://"+provider(t).MetricsAddress+"/metrics", reader)
 			if err == nil && (code != http.StatusOK || strings.Contains(page, series) != want) {
 				err = fmt.Errorf("it is not, status %d", code)

@@ -1,12 +1,10 @@
 package narrow
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -16,13 +14,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
-	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 var root = filepath.Join("..", "..")
@@ -30,69 +26,11 @@ var root = filepath.Join("..", "..")
 // errNotYet is the error of a condition that is not met yet.
 var errNotYet = errors.New("not yet")
 
-func eventually(t *testing.T, what string, check func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
-	defer cancel()
-	if err := p.WaitFor(ctx, what, check); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func apply(t *testing.T, format string, args ...any) {
-	t.Helper()
-	if err := p.Apply(t.Context(), fmt.Appendf(nil, format, args...)); err != nil {
-		t.Fatalf("cannot apply: %v", err)
-	}
-}
-
-func object(gvk schema.GroupVersionKind, ns, name string) *unstructured.Unstructured {
-	u := &unstructured.Unstructured{}
-	u.SetGroupVersionKind(gvk)
-	u.SetNamespace(ns)
-	u.SetName(name)
-	return u
-}
-
-// condition returns a condition of an object, or an empty map.
-func condition(u *unstructured.Unstructured, kind string) map[string]any {
-	list, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	for _, c := range list {
-		if m, ok := c.(map[string]any); ok && m["type"] == kind {
-			return m
-		}
-	}
-	return map[string]any{}
-}
-
 // followPage runs the commands of docs/platform/security.md.
 func followPage(t *testing.T) {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(root, "docs", "platform", "security.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(page), "\n## Some namespaces only\n")
-	section, _, _ = strings.Cut(section, "\n##")
-	commands := "set -euo pipefail\n"
-	for l := range strings.Lines(section) {
-		for _, prompt := range []string{"$ ", "> "} {
-			if c, ok := strings.CutPrefix(l, prompt); ok {
-				commands += c
-			}
-		}
-	}
-	kubectl, err := toolchain.Binary(t.Context(), toolchain.Kubectl)
-	if err != nil {
-		t.Fatal(err)
-	}
-	bin := t.TempDir()
-	if err := os.Symlink(kubectl, filepath.Join(bin, "kubectl")); err != nil {
-		t.Fatal(err)
-	}
-	c := exec.CommandContext(t.Context(), "timeout", fmt.Sprint(waitTimeout.Seconds()), "bash", "-c", commands)
-	c.Dir, c.Env = root, append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "KUBECONFIG="+p.Plane.Kubeconfig)
-	if said, err := c.CombinedOutput(); err != nil || !bytes.Contains(said, []byte("provider-terdut-narrow")) {
+	commands := onplane.Commands(t, "docs/platform/security.md", "Some namespaces only")
+	if said, err := p.Bash(t, "set -euo pipefail\n"+commands); err != nil || !strings.Contains(said, "provider-terdut-narrow") {
 		t.Fatalf("the commands failed: %v\n%s\noutput:\n%s", err, commands, said)
 	}
 }

@@ -5,7 +5,6 @@ package narrow
 import (
 	"os"
 	"testing"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
@@ -13,18 +12,16 @@ import (
 )
 
 const (
-	// waitTimeout is the timeout for each condition.
-	waitTimeout = 4 * time.Minute
 	// account is the provider's ServiceAccount.
 	account = "provider-terdut"
 	user    = "system:serviceaccount:" + local.SystemNamespace + ":" + account
 )
 
-var p *product.Product
+var p onplane.Product
 
 func TestMain(m *testing.M) {
 	os.Exit(onplane.Tests{
-		Name: "narrow", Started: func(started *product.Product) { p = started },
+		Name: "narrow", Started: func(started onplane.Product) { p = started },
 		Options: func(string) (product.Options, error) {
 			// The namespaces are those of docs/platform/security.md.
 			return product.Options{

@@ -36,11 +36,11 @@ func TestNarrowProfile(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	revision, _, err := onplane.StandIn(t.Context(), p, account)
+	revision, _, err := p.StandIn(t.Context(), account)
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the RBAC manager to bind its role", func(ctx context.Context) error {
+	p.Eventually(t, "the RBAC manager to bind its role", func(ctx context.Context) error {
 		role := "crossplane:provider:" + revision.Name + ":system"
 		if !slices.Contains(bound(ctx, t), "ClusterRoleBinding "+role+" to ClusterRole "+role) {
 			return errNotYet
@@ -55,7 +55,7 @@ func TestNarrowProfile(t *testing.T) {
 
 	t.Run("bindings", func(t *testing.T) {
 		// Wait until the RBAC manager has tried to restore its binding.
-		eventually(t, "the binding of the RBAC manager to be refused", func(ctx context.Context) error {
+		p.Eventually(t, "the binding of the RBAC manager to be refused", func(ctx context.Context) error {
 			l := &corev1.EventList{}
 			if err := p.Client.List(ctx, l); err != nil {
 				return err
@@ -111,13 +111,13 @@ func subjects(t *testing.T) {
 func namespaceDeleted(t *testing.T) {
 	ready := func(ns string) {
 		t.Helper()
-		apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: temporary}\nspec: {deletionPolicy: Delete}", ns)
-		u := object(terdutv1alpha1.TenantGroupVersionKind, ns, "temporary")
-		eventually(t, "the Tenant of "+ns+" to be Ready", func(ctx context.Context) error {
+		p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: temporary}\nspec: {deletionPolicy: Delete}", ns)
+		u := onplane.Object(terdutv1alpha1.TenantGroupVersionKind, ns, "temporary")
+		p.Eventually(t, "the Tenant of "+ns+" to be Ready", func(ctx context.Context) error {
 			if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 				return err
 			}
-			if c := condition(u, "Ready"); c["status"] != "True" {
+			if c := onplane.Condition(u, "Ready"); c.Status != "True" {
 				return fmt.Errorf("it is not Ready: %v", c)
 			}
 			return nil
@@ -128,7 +128,7 @@ func namespaceDeleted(t *testing.T) {
 	if err := p.Client.Delete(t.Context(), ns); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "only the RoleBinding to be left in the namespace", func(ctx context.Context) error {
+	p.Eventually(t, "only the RoleBinding to be left in the namespace", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(ns), ns); err != nil {
 			return err
 		}
@@ -146,7 +146,7 @@ func namespaceDeleted(t *testing.T) {
 		release); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the namespace to be deleted", func(ctx context.Context) error {
+	p.Eventually(t, "the namespace to be deleted", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(ns), ns); !kerrors.IsNotFound(err) {
 			return errors.Join(err, errNotYet)
 		}
@@ -165,7 +165,7 @@ func namespaceDeleted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	apply(t, "%s", strings.Replace(string(manifest), "metadata:\n", "metadata:\n  namespace: billing\n", 1))
+	p.Applyf(t, "%s", strings.Replace(string(manifest), "metadata:\n", "metadata:\n  namespace: billing\n", 1))
 	ready("billing")
 }
 
@@ -247,17 +247,18 @@ func work(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ns := range []string{"shop", "elsewhere"} {
-		apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: {deletionPolicy: Delete}", ns)
-		apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {namespace: %s, name: orders}\nspec: "+
+		p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: orders}\nspec: {deletionPolicy: Delete}", ns)
+		p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: SecretContract\nmetadata: {namespace: %s, name: orders}\nspec: "+
 			"{secretRef: {name: orders-db}, requiredKeys: [{name: uri}]}", ns)
 	}
-	tenant, contract := object(terdutv1alpha1.TenantGroupVersionKind, "shop", "orders"), object(terdutv1alpha1.SecretContractGroupVersionKind, "shop", "orders")
+	tenant := onplane.Object(terdutv1alpha1.TenantGroupVersionKind, "shop", "orders")
+	contract := onplane.Object(terdutv1alpha1.SecretContractGroupVersionKind, "shop", "orders")
 	for _, u := range []*unstructured.Unstructured{tenant, contract} {
-		eventually(t, u.GetKind()+" to be Ready", func(ctx context.Context) error {
+		p.Eventually(t, u.GetKind()+" to be Ready", func(ctx context.Context) error {
 			if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 				return err
 			}
-			if c := condition(u, "Ready"); c["status"] != "True" {
+			if c := onplane.Condition(u, "Ready"); c.Status != "True" {
 				return fmt.Errorf("it is not Ready: %v", c)
 			}
 			return nil
@@ -268,7 +269,7 @@ func work(t *testing.T) {
 	databases := &unstructured.UnstructuredList{}
 	databases.SetAPIVersion("postgresql.terdut.ryuvia.com/v1alpha1")
 	databases.SetKind("PGDatabase")
-	eventually(t, "the Tenant of the other namespace to be composed", func(ctx context.Context) error {
+	p.Eventually(t, "the Tenant of the other namespace to be composed", func(ctx context.Context) error {
 		if err := p.Client.List(ctx, databases, client.InNamespace("elsewhere")); err != nil {
 			return err
 		}
@@ -277,16 +278,16 @@ func work(t *testing.T) {
 		}
 		return nil
 	})
-	if u := &databases.Items[0]; len(u.GetFinalizers()) > 0 || len(condition(u, "Synced")) > 0 {
+	if u := &databases.Items[0]; len(u.GetFinalizers()) > 0 || onplane.Condition(u, "Synced").Reason != "" {
 		t.Error("the provider reconciled an object of another namespace")
 	}
 	notForbidden(t)
-	other := object(terdutv1alpha1.TenantGroupVersionKind, "elsewhere", "orders")
+	other := onplane.Object(terdutv1alpha1.TenantGroupVersionKind, "elsewhere", "orders")
 	for _, u := range []*unstructured.Unstructured{contract, tenant, other} {
 		if err := p.Client.Delete(t.Context(), u); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "a "+u.GetKind()+" to be deleted", func(ctx context.Context) error {
+		p.Eventually(t, "a "+u.GetKind()+" to be deleted", func(ctx context.Context) error {
 			if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); !kerrors.IsNotFound(err) {
 				return errors.Join(err, errNotYet)
 			}

@@ -22,13 +22,13 @@ import (
 type Tests struct {
 	// Name is a part of the name of the state directory.
 	Name string
-	// Parallel is the maximum number of parallel tests. The default is that of go test.
+	// Parallel is the maximum number of parallel tests, unless the flag -parallel is set.
 	Parallel int
 	// Options returns the options of the product. The directory exists, and is removed if all tests
 	// pass.
 	Options func(dir string) (product.Options, error)
 	// Started is called before the first test.
-	Started func(p *product.Product)
+	Started func(p Product)
 }
 
 // Run starts the product, runs the tests on it and stops it. It returns the exit code of the
@@ -43,12 +43,12 @@ func (o Tests) Run(m *testing.M) int {
 }
 
 func (o Tests) run(m *testing.M) (int, error) {
-	flag.Parse()
 	if o.Parallel > 0 {
 		if err := flag.Set("test.parallel", strconv.Itoa(o.Parallel)); err != nil {
 			return 0, fmt.Errorf("cannot set flag: %w", err)
 		}
 	}
+	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
@@ -69,7 +69,7 @@ func (o Tests) run(m *testing.M) (int, error) {
 	if err != nil {
 		return 0, err // It names the folder with the logs.
 	}
-	o.Started(p)
+	o.Started(Product{p})
 	// From now on, an interrupt ends the tests and all processes of the plane immediately.
 	stop()
 

@@ -12,14 +12,13 @@ import (
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
-	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
 // StandIn makes Crossplane's RBAC manager grant the provider's permissions to a ServiceAccount. The
 // RBAC manager grants them to the ServiceAccount of each Deployment that the provider's revision
 // owns. The local control plane runs the provider as a process, so StandIn creates such a Deployment
 // without replicas. It returns the revision and the Deployment.
-func StandIn(ctx context.Context, p *product.Product, account string) (*pkgv1.ProviderRevision, *appsv1.Deployment, error) {
+func (p Product) StandIn(ctx context.Context, account string) (*pkgv1.ProviderRevision, *appsv1.Deployment, error) {
 	l := &pkgv1.ProviderRevisionList{}
 	if err := p.Client.List(ctx, l); err != nil {
 		return nil, nil, fmt.Errorf("cannot list revisions: %w", err)

@@ -15,46 +15,22 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
-
-func eventually(t *testing.T, what string, check func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), timeout)
-	defer cancel()
-	if err := p.WaitFor(ctx, what, check); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func apply(t *testing.T, format string, args ...any) {
-	t.Helper()
-	if err := p.Apply(t.Context(), fmt.Appendf(nil, format, args...)); err != nil {
-		t.Fatalf("cannot apply: %v", err)
-	}
-}
 
 // applyTenant applies a Tenant with the default database name.
 func applyTenant(t *testing.T, ns, name, policy string, extensions ...string) {
 	t.Helper()
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: %s}\nspec: {deletionPolicy: %s, extensions: [%s]}",
+	p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: %s}\nspec: {deletionPolicy: %s, extensions: [%s]}",
 		ns, name, policy, strings.Join(extensions, ", "))
 }
 
-func object(gvk schema.GroupVersionKind, ns, name string) *unstructured.Unstructured {
-	u := &unstructured.Unstructured{}
-	u.SetGroupVersionKind(gvk)
-	u.SetNamespace(ns)
-	u.SetName(name)
-	return u
-}
-
 func tenant(ns, name string) *unstructured.Unstructured {
-	return object(terdutv1alpha1.TenantGroupVersionKind, ns, name)
+	return onplane.Object(terdutv1alpha1.TenantGroupVersionKind, ns, name)
 }
 
 // get reads the current state of an object.
@@ -65,23 +41,12 @@ func get(t *testing.T, o client.Object) {
 	}
 }
 
-// condition returns a condition of an object, or an empty map.
-func condition(u *unstructured.Unstructured, kind string) map[string]any {
-	list, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
-	for _, c := range list {
-		if m, ok := c.(map[string]any); ok && m["type"] == kind {
-			return m
-		}
-	}
-	return map[string]any{}
-}
-
 // ready returns an error unless an object is Ready for its current generation.
 func ready(ctx context.Context, u *unstructured.Unstructured) error {
 	if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 		return err
 	}
-	if c := condition(u, "Ready"); c["status"] != "True" {
+	if c := onplane.Condition(u, "Ready"); c.Status != "True" {
 		all, _, _ := unstructured.NestedSlice(u.Object, "status", "conditions")
 		return fmt.Errorf("%s %s is not Ready: %v", u.GetKind(), u.GetName(), all)
 	}
@@ -95,7 +60,7 @@ func ready(ctx context.Context, u *unstructured.Unstructured) error {
 func isReady(t *testing.T, objects ...*unstructured.Unstructured) {
 	t.Helper()
 	for _, u := range objects {
-		eventually(t, u.GetKind()+" "+u.GetName()+" to be Ready", func(ctx context.Context) error { return ready(ctx, u) })
+		p.Eventually(t, u.GetKind()+" "+u.GetName()+" to be Ready", func(ctx context.Context) error { return ready(ctx, u) })
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"context"
 	"os"
 	"testing"
-	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/postgres"
@@ -16,18 +15,15 @@ import (
 	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
-// timeout limits each wait for a condition.
-const timeout = 5 * time.Minute
-
 var (
-	p *product.Product
+	p onplane.Product
 	// previous is installed first, and upgraded to current.
 	previous, current product.Source
 )
 
 func TestMain(m *testing.M) {
 	os.Exit(onplane.Tests{
-		Name: "packages", Started: func(started *product.Product) { p = started },
+		Name: "packages", Started: func(started onplane.Product) { p = started },
 		Options: func(dir string) (_ product.Options, err error) {
 			previous, current, err = sources(context.Background(), dir)
 			return product.Options{

@@ -52,7 +52,7 @@ var serverKinds = []schema.GroupVersionKind{
 func serverFacts(t *testing.T) facts {
 	t.Helper()
 	f := objects(t, "oncall", append(serverKinds, corev1.SchemeGroupVersion.WithKind("Secret"))...)
-	eventually(t, "the state of the server", func(ctx context.Context) error {
+	p.Eventually(t, "the state of the server", func(ctx context.Context) error {
 		instances, err := p.Servers.Instances(ctx, types.NamespacedName{Namespace: "oncall", Name: "terdut"})
 		if err != nil {
 			return err

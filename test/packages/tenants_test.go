@@ -24,6 +24,7 @@ import (
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 // configured has the specs of the provider configs, to recreate them.
@@ -55,7 +56,7 @@ func (c configured) restore(t *testing.T) {
 // write creates or updates the provider configs, with adoptions.
 func (c configured) write(t *testing.T, databases []postgresqlv1alpha1.Adoption, secrets []openbaov1alpha1.Adoption) {
 	t.Helper()
-	eventually(t, "provider configs to be healthy", func(ctx context.Context) error {
+	p.Eventually(t, "provider configs to be healthy", func(ctx context.Context) error {
 		pg, bao := configObjects()
 		for _, o := range []client.Object{pg, bao} {
 			err := p.Client.Get(ctx, client.ObjectKeyFromObject(o), o)
@@ -104,9 +105,9 @@ func createTenants(t *testing.T, ns string) *tenants {
 	namespace(t, ns)
 	l := &tenants{ns: ns, stay: tenant(ns, "stay"), leave: tenant(ns, "leave"), had: map[string]facts{}}
 	applyTenant(t, ns, "stay", "Retain")
-	apply(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: leave}\n"+
+	p.Applyf(t, "apiVersion: terdut.ryuvia.com/v1alpha1\nkind: Tenant\nmetadata: {namespace: %s, name: leave}\n"+
 		"spec: {deletionPolicy: Delete, access: {kubernetes: {}}}", ns)
-	apply(t, shelf, ns)
+	p.Applyf(t, shelf, ns)
 	isReady(t, l.stay, l.leave)
 	l.access = accessOf(t, ns)
 	if there := l.accessLeft(t); len(there) != 2 {
@@ -190,7 +191,7 @@ func (l *tenants) untouched(t *testing.T) {
 func (l *tenants) restored(t *testing.T) {
 	t.Helper()
 	for _, gvk := range []schema.GroupVersionKind{postgresqlv1alpha1.PGDatabaseGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind} {
-		eventually(t, gvk.Kind+" of each Tenant to be Ready", func(ctx context.Context) error {
+		p.Eventually(t, gvk.Kind+" of each Tenant to be Ready", func(ctx context.Context) error {
 			is := &unstructured.UnstructuredList{}
 			is.SetGroupVersionKind(gvk)
 			if err := p.Client.List(ctx, is, client.InNamespace(l.ns)); err != nil {
@@ -225,11 +226,11 @@ func (l *tenants) takeOver(t *testing.T, c configured) {
 	t.Helper()
 	applyTenant(t, l.ns, "stay", "Retain")
 	l.stay = tenant(l.ns, "stay")
-	eventually(t, "the new Tenant to report Conflict with the owner", func(ctx context.Context) error {
+	p.Eventually(t, "the new Tenant to report Conflict with the owner", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(l.stay), l.stay); err != nil {
 			return err
 		}
-		if c := condition(l.stay, "DatabaseReady"); c["reason"] != "Conflict" || !strings.Contains(fmt.Sprint(c["message"]), string(l.uid)) {
+		if c := onplane.Condition(l.stay, "DatabaseReady"); c.Reason != "Conflict" || !strings.Contains(c.Message, string(l.uid)) {
 			return fmt.Errorf("condition is %v", c)
 		}
 		return nil

@@ -19,6 +19,7 @@ import (
 	pkgv1 "github.com/crossplane/crossplane/apis/v2/pkg/v1"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 var definition = schema.GroupVersionKind{Group: "apiextensions.crossplane.io", Version: "v2", Kind: "CompositeResourceDefinition"}
@@ -77,12 +78,12 @@ func configurationFirst(t *testing.T, _ configured, l *tenants) {
 	if err := p.Client.Delete(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the kind of the Tenants to wait for them", func(ctx context.Context) error {
-		u := object(definition, "", "tenants.terdut.ryuvia.com")
+	p.Eventually(t, "the kind of the Tenants to wait for them", func(ctx context.Context) error {
+		u := onplane.Object(definition, "", "tenants.terdut.ryuvia.com")
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(u), u); err != nil {
 			return err
 		}
-		if condition(u, "Established")["reason"] != "TerminatingCompositeResource" {
+		if onplane.Condition(u, "Established").Reason != "TerminatingCompositeResource" {
 			return errNotYet
 		}
 		return nil
@@ -97,7 +98,7 @@ func configurationOfClaimsFirst(t *testing.T, _ configured, l *tenants) {
 	if err := p.Client.Delete(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "Crossplane to delete the Tenants and their kind", func(ctx context.Context) error {
+	p.Eventually(t, "Crossplane to delete the Tenants and their kind", func(ctx context.Context) error {
 		crd := &extv1.CustomResourceDefinition{}
 		if err := p.Client.Get(ctx, client.ObjectKey{Name: "tenants.terdut.ryuvia.com"}, crd); !kerrors.IsNotFound(err) {
 			return errors.Join(err, errNotYet)
@@ -115,7 +116,7 @@ func providerFirst(t *testing.T, c configured, l *tenants) {
 	if err := p.Client.Delete(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "Crossplane to install the provider again", func(ctx context.Context) error {
+	p.Eventually(t, "Crossplane to install the provider again", func(ctx context.Context) error {
 		again := &pkgv1.Provider{}
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(o), again); err != nil {
 			return err
@@ -125,7 +126,7 @@ func providerFirst(t *testing.T, c configured, l *tenants) {
 		}
 		return nil
 	})
-	eventually(t, "the new provider to be healthy, or to conflict with the old one", func(ctx context.Context) error {
+	p.Eventually(t, "the new provider to be healthy, or to conflict with the old one", func(ctx context.Context) error {
 		revisions := &pkgv1.ProviderRevisionList{}
 		if err := p.Client.List(ctx, revisions); err != nil {
 			return err
@@ -149,7 +150,7 @@ func providerFirst(t *testing.T, c configured, l *tenants) {
 // nothingLeft waits until nothing of the packages is left.
 func nothingLeft(t *testing.T) {
 	t.Helper()
-	eventually(t, "the packages to be deleted", func(ctx context.Context) error {
+	p.Eventually(t, "the packages to be deleted", func(ctx context.Context) error {
 		var left []string
 		for _, l := range []client.ObjectList{
 			&pkgv1.ConfigurationList{}, &pkgv1.ConfigurationRevisionList{}, &pkgv1.FunctionList{}, &pkgv1.FunctionRevisionList{},

@@ -22,6 +22,7 @@ import (
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/cluster/local/product"
+	"github.com/ryuvia/provider-terdut/test/onplane"
 )
 
 // workload consumes the Secret of Tenant orders.
@@ -55,16 +56,17 @@ func upgrade(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		apply(t, "%s", manifest)
+		p.Applyf(t, "%s", manifest)
 	}
 	applyTenant(t, "shop", "carts", "Delete")
 	live := []*unstructured.Unstructured{
 		tenant("shop", "orders"), tenant("shop", "carts"),
-		object(openbaov1alpha1.BaoSecretGroupVersionKind, "shop", "invoices"), object(postgresqlv1alpha1.PGDatabaseGroupVersionKind, "shop", "invoices"),
+		onplane.Object(openbaov1alpha1.BaoSecretGroupVersionKind, "shop", "invoices"),
+		onplane.Object(postgresqlv1alpha1.PGDatabaseGroupVersionKind, "shop", "invoices"),
 	}
 	isReady(t, live...)
-	apply(t, workload)
-	eventually(t, "the workload to have a Pod", func(ctx context.Context) error {
+	p.Applyf(t, workload)
+	p.Eventually(t, "the workload to have a Pod", func(ctx context.Context) error {
 		pods := &corev1.PodList{}
 		if err := p.Client.List(ctx, pods, client.InNamespace("shop")); err != nil {
 			return err
@@ -78,8 +80,8 @@ func upgrade(t *testing.T) {
 	store(t, secret)
 
 	namespace(t, "oncall")
-	apply(t, "%s", terdutServer)
-	server := object(terdutv1alpha1.TerdutServerGroupVersionKind, "oncall", "terdut")
+	p.Applyf(t, "%s", terdutServer)
+	server := onplane.Object(terdutv1alpha1.TerdutServerGroupVersionKind, "oncall", "terdut")
 	isReady(t, server)
 
 	shopBefore, serverBefore := shop(t), serverFacts(t)
@@ -144,7 +146,7 @@ func settled(t *testing.T, objects ...*unstructured.Unstructured) {
 // counted waits until a counter of a package has a value.
 func counted(t *testing.T, pkg, series, label, value string, n float64) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("%s of %s to be %v for %s", series, pkg, n, value), func(ctx context.Context) error {
+	p.Eventually(t, fmt.Sprintf("%s of %s to be %v for %s", series, pkg, n, value), func(ctx context.Context) error {
 		for _, i := range p.Runtime.Instances() {
 			if i.Package != pkg {
 				continue
