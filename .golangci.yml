@@ -121,7 +121,7 @@ linters:
         source: ^\s*// \+kubebuilder # A marker cannot be wrapped.
       - path: _test\.go
         linters: [containedctx, dupl, errcheck, errorlint, forbidigo, gocognit, goconst, gosec, modernize, revive, thelper, usestdlibvars, usetesting, wastedassign] # Tests are explicit.
-      - path: cmd/|cluster/local/cmd|test/bench
+      - path: cmd/
         linters: [forbidigo] # Commands print.
       - path: internal/controller/(openbao|postgresql)/config\.go
         linters: [dupl] # The configs of the two groups are similar.

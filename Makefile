@@ -46,12 +46,12 @@ render: ## Validate FILE=manifest.yaml and print all that it becomes, without a 
 	@$(GO) run ./cluster/local/cmd/render $(or $(FILE),examples/tenant/tenant.yaml)
 
 .PHONY: bench
-bench: ## Measure and print one table; ARGS="--scenarios servers" measures a part, TENANTS="50 300" Tenants on a real node
-	$(if $(TENANTS),./test/cluster/run,$(GO) run ./test/bench $(ARGS))
+bench: ## Run the benchmarks of the product; ARGS=-bench=Servers runs a part, TENANTS="50 300" Tenants on a real node
+	$(if $(TENANTS),./test/cluster/run,$(GO) test ./test/bench -bench=. -benchtime=1x -timeout=0 -wait=40m $(ARGS))
 
 .PHONY: faults
 faults: ## Inject a fault at each external write of a Tenant's life; takes half an hour
-	$(GO) run ./test/faults
+	$(GO) test ./test/faults -count=1 -v -timeout=0 -sample=0
 
 ##@ Development
 

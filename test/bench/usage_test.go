@@ -1,9 +1,6 @@
-package main
+package bench
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -36,48 +33,36 @@ type usage struct {
 }
 
 // usage reads the metrics of the provider and of the API server, and the statistics of PostgreSQL.
-func (b *bench) usage(ctx context.Context) (u usage, err error) {
+func (s scenario) usage() (u usage) {
+	ctx := s.Context()
 	var provider string
-	for _, i := range b.product.Runtime.Instances() {
+	for _, i := range p.Runtime.Instances() {
 		if i.Package == product.Provider {
 			provider = "http://" + i.MetricsAddress
 		}
 	}
 	if provider == "" {
-		return u, errors.New("the provider is not running")
+		s.Fatal("the provider is not running")
 	}
 	m, err := observability.Scrape(ctx, http.DefaultClient, provider+"/metrics")
-	if err != nil {
-		return u, err
-	}
+	s.must(err)
 	u.memory = sum(m, "process_resident_memory_bytes", func(model.Metric) bool { return true })
 	controller := managed.ControllerName(postgresqlv1alpha1.PGDatabaseGroupVersionKind.GroupKind().String())
 	u.reconciles = sum(m, "controller_runtime_reconcile_total", func(l model.Metric) bool { return string(l["controller"]) == controller })
 
-	cfg := b.product.Plane.Config()
+	cfg := p.Plane.Config()
 	c, err := rest.HTTPClientFor(cfg)
-	if err != nil {
-		return u, err
-	}
-	if m, err = observability.Scrape(ctx, c, cfg.Host+"/metrics"); err != nil {
-		return u, err
-	}
+	s.must(err)
+	m, err = observability.Scrape(ctx, c, cfg.Host+"/metrics")
+	s.must(err)
 	u.writes = sum(m, "apiserver_request_total", func(l model.Metric) bool {
 		return strings.HasSuffix(string(l["group"]), "terdut.ryuvia.com") && slices.Contains(writeVerbs, string(l["verb"]))
 	})
 
-	conn, err := b.product.Plane.Postgres.Connect(ctx, "postgres")
-	if err != nil {
-		return u, fmt.Errorf("cannot connect to PostgreSQL: %w", err)
-	}
-	defer conn.Close(ctx)
-	if _, err := conn.Exec(ctx, "CREATE EXTENSION IF NOT EXISTS pg_stat_statements"); err != nil {
-		return u, fmt.Errorf("cannot create extension: %w", err)
-	}
-	err = conn.QueryRow(ctx, `SELECT (SELECT coalesce(sum(sessions), 0) FROM pg_stat_database) AS connections,
+	s.must(s.superuser.QueryRow(ctx, `SELECT (SELECT coalesce(sum(sessions), 0) FROM pg_stat_database) AS connections,
 		(SELECT coalesce(sum(calls), 0) FROM pg_stat_statements s JOIN pg_roles r ON r.oid = s.userid WHERE r.rolname = $1) AS statements`,
-		product.ManagementRole).Scan(&u.connections, &u.statements)
-	return u, err
+		product.ManagementRole).Scan(&u.connections, &u.statements))
+	return u
 }
 
 // sum adds the samples of a metric whose labels match.

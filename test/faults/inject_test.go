@@ -1,10 +1,12 @@
-package main
+package faults
 
 import (
 	"fmt"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/ryuvia/provider-terdut/cluster/local/product"
 )
 
 // This file decides which requests of the provider fail. The proxies call faultOf for each request.
@@ -48,8 +50,8 @@ const (
 )
 
 var (
-	kills  = []fault{faultKillBefore, faultKillAfter}
-	faults = map[server][]fault{
+	kills        = []fault{faultKillBefore, faultKillAfter}
+	serverFaults = map[server][]fault{
 		serverPG:  {faultRefused, faultLost, faultLate, faultSlow, faultDown, faultFull, faultReadOnly, faultStarting},
 		serverKV:  {faultRefused, faultLost, faultLate, faultSlow, faultDown, faultSealed, faultForbidden, faultError},
 		serverAPI: {faultRefused, faultLost, faultDown, faultConflict, faultError},
@@ -79,16 +81,22 @@ func (p point) String() string { return fmt.Sprintf("%s: %s #%d", p.server, p.wr
 
 // An injection is a fault at a point. The zero value is no injection.
 type injection struct {
-	point
-
+	point point
 	fault fault
 }
 
-// An injector counts the writes of each namespace and decides which of them fail.
-type injector struct {
-	// kill kills the provider.
-	kill func()
+func (i injection) String() string {
+	if i.fault == "" {
+		return "no fault"
+	}
+	return fmt.Sprintf("%s, %s", i.point, i.fault)
+}
 
+// injector is shared by all proxies.
+var injector = &faultInjector{operations: map[string]*progress{}, down: map[server]outage{}}
+
+// A faultInjector counts the writes of each namespace and decides which of them fail.
+type faultInjector struct {
 	mu         sync.Mutex
 	operations map[string]*progress
 	down       map[server]outage
@@ -108,14 +116,14 @@ type outage struct {
 }
 
 // begin starts an operation in a namespace.
-func (i *injector) begin(ns string, inj injection) {
+func (i *faultInjector) begin(ns string, inj injection) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.operations[ns] = &progress{injection: inj, lastWrite: time.Now()}
 }
 
 // state returns the progress of the current operation in a namespace.
-func (i *injector) state(ns string) progress {
+func (i *faultInjector) state(ns string) progress {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	p := *i.operations[ns]
@@ -125,7 +133,7 @@ func (i *injector) state(ns string) progress {
 
 // faultOf counts a write and returns the fault of the request, or "" for none. write describes the
 // request, such as "ALTER ROLE", and is empty for a read. ns is empty if the request is for no Tenant.
-func (i *injector) faultOf(srv server, ns, write string) fault {
+func (i *faultInjector) faultOf(srv server, ns, write string) fault {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	ongoing := i.down[srv].fault
@@ -156,13 +164,14 @@ func (i *injector) faultOf(srv server, ns, write string) fault {
 
 // interrupt injects a fault that is the same for all protocols. The caller closes the connection
 // afterwards. deliver sends the request to the server and discards the response.
-func (i *injector) interrupt(f fault, deliver func()) {
+func interrupt(f fault, deliver func()) {
+	kill := func() { _ = p.Runtime.Kill(product.Provider) } // It fails only if the provider is not running.
 	switch f {
 	case faultKillBefore:
-		i.kill()
+		kill()
 	case faultKillAfter:
 		deliver()
-		i.kill()
+		kill()
 	case faultLost:
 		deliver()
 	case faultLate:

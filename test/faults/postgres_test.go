@@ -1,4 +1,4 @@
-package main
+package faults
 
 import (
 	"bytes"
@@ -17,8 +17,7 @@ import (
 // A pgProxy forwards PostgreSQL connections and injects faults. See "Frontend/Backend Protocol" in
 // the PostgreSQL documentation.
 type pgProxy struct {
-	injector *injector
-	target   string
+	target string
 	// clients has the open connections of the provider as its keys.
 	clients sync.Map
 }
@@ -88,7 +87,7 @@ func (c *pgConn) serveStartup() bool {
 	}
 	if s := (pgproto3.StartupMessage{}); s.Decode(m[startupHeader:]) == nil { // Otherwise it is a cancel request.
 		c.database = s.Parameters["database"]
-		switch c.injector.faultOf(serverPG, "", "") {
+		switch injector.faultOf(serverPG, "", "") {
 		case faultDown:
 			return false
 		case faultFull:
@@ -116,7 +115,7 @@ func (c *pgConn) serveRequest() bool {
 		}
 	}
 	ns, write := c.classify(request)
-	switch f := c.injector.faultOf(serverPG, ns, write); f {
+	switch f := injector.faultOf(serverPG, ns, write); f {
 	case "":
 		return c.forward(c.client, request...)
 	case faultFull:
@@ -140,7 +139,7 @@ func (c *pgConn) serveRequest() bool {
 		}
 		return false
 	default:
-		c.injector.interrupt(f, func() { c.forward(io.Discard, request...) })
+		interrupt(f, func() { c.forward(io.Discard, request...) })
 		return false
 	}
 }

@@ -1,4 +1,4 @@
-package main
+package faults
 
 import (
 	"context"
@@ -25,16 +25,15 @@ import (
 type httpProxy struct {
 	*httptest.Server
 
-	server   server
-	injector *injector
-	forward  *httputil.ReverseProxy
+	server  server
+	forward *httputil.ReverseProxy
 	// classify returns what a request writes, and the namespace. It returns nothing for other
 	// requests.
 	classify func(*http.Request) (ns, write string)
 }
 
 // newHTTPProxy returns a proxy that is not started yet.
-func newHTTPProxy(i *injector, srv server, target *rest.Config, classify func(*http.Request) (ns, write string)) (*httpProxy, error) {
+func newHTTPProxy(srv server, target *rest.Config, classify func(*http.Request) (ns, write string)) (*httpProxy, error) {
 	u, err := url.Parse(target.Host)
 	if err != nil {
 		return nil, fmt.Errorf("cannot parse address of %s: %w", srv, err)
@@ -44,7 +43,7 @@ func newHTTPProxy(i *injector, srv server, target *rest.Config, classify func(*h
 	if err != nil {
 		return nil, fmt.Errorf("cannot create transport for %s: %w", srv, err)
 	}
-	p := &httpProxy{server: srv, injector: i, classify: classify, forward: &httputil.ReverseProxy{
+	p := &httpProxy{server: srv, classify: classify, forward: &httputil.ReverseProxy{
 		Rewrite:       func(r *httputil.ProxyRequest) { r.SetURL(u) },
 		FlushInterval: -1, // Watches need it.
 		Transport:     t,
@@ -59,7 +58,7 @@ func newHTTPProxy(i *injector, srv server, target *rest.Config, classify func(*h
 // ServeHTTP forwards a request or injects a fault.
 func (p *httpProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ns, write := p.classify(r)
-	switch f := p.injector.faultOf(p.server, ns, write); f {
+	switch f := injector.faultOf(p.server, ns, write); f {
 	case "":
 		p.forward.ServeHTTP(w, r)
 	case faultDown:
@@ -78,7 +77,7 @@ func (p *httpProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		// The server must receive the request even if the provider no longer waits for it.
 		detached := r.WithContext(context.WithoutCancel(r.Context()))
-		p.injector.interrupt(f, func() { p.forward.ServeHTTP(httptest.NewRecorder(), detached) })
+		interrupt(f, func() { p.forward.ServeHTTP(httptest.NewRecorder(), detached) })
 		panic(http.ErrAbortHandler)
 	}
 }
