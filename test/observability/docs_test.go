@@ -20,11 +20,7 @@ var (
 // section returns a section of docs/operations/observability.md.
 func section(t *testing.T, heading string) string {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join(root, "docs", "operations", "observability.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, ok := strings.Cut(string(b), "\n## "+heading+"\n")
+	_, text, ok := strings.Cut(read(t, root+"/docs/operations/observability.md"), "\n## "+heading+"\n")
 	if !ok {
 		t.Fatalf("docs/operations/observability.md has no section %q", heading)
 	}

@@ -148,7 +148,7 @@ func testExplain(t *testing.T, plane *local.Plane, kube client.Client) {
 				}
 				return out.String()
 			}
-			var found []struct{ Source, Reason, Impact, Message string }
+			var found []struct{ Source, Reason, Impact, Action, Command string }
 			if err := json.Unmarshal([]byte(explain("-o", "json")), &found); err != nil || len(found) != 1 {
 				t.Fatalf("explain -o json: %v", err)
 			}
@@ -156,8 +156,8 @@ func testExplain(t *testing.T, plane *local.Plane, kube client.Client) {
 			t.Log("\n" + text)
 			kind, _, _ := strings.Cut(found[0].Source, " ")
 			want, next, _ := strings.Cut(p.want, ": ")
-			_, advice, _ := strings.Cut(text, "Next: ")
-			if got := strings.Join([]string{kind, found[0].Reason, found[0].Impact}, " "); got != want || !strings.Contains(advice, next) {
+			advice := found[0].Action + "\n" + found[0].Command
+			if got := strings.Join([]string{kind, found[0].Reason, found[0].Impact}, " "); got != want || !strings.Contains(advice, next) || !strings.Contains(text, next) {
 				t.Errorf("want %s, got %s:\n%s", p.want, got, text)
 			}
 		})
