@@ -23,6 +23,44 @@ func TestTenantConnectionLimit(t *testing.T) {
 	}
 }
 
+// TestInvalidTenantSpecs verifies that the schema rejects values that are invalid for a composed
+// resource. The function does not check them again.
+func TestInvalidTenantSpecs(t *testing.T) {
+	a := admit(t, "configuration/definitions/tenants.yaml")
+	type fields = map[string]any
+	for name, tc := range map[string]struct {
+		spec    fields
+		wantErr string
+	}{
+		"LongName":      {fields{"database": strings.Repeat("ä", 32)}, "database must be at most 63 bytes"},
+		"EmptyName":     {fields{"owner": ""}, "spec.owner"},
+		"NUL":           {fields{"owner": "a\x00b"}, "owner must not contain NUL"},
+		"ReservedOwner": {fields{"database": "pg_orders"}, "owner is required"},
+		"SecretName":    {fields{"secretName": "No_Name"}, "spec.secretName"},
+		"Policy":        {fields{"deletionPolicy": "Keep"}, "spec.deletionPolicy"},
+		"StoreKind":     {fields{"secretStoreRef": fields{"kind": "Vault", "name": "a"}}, "spec.secretStoreRef.kind"},
+		"NoAccess":      {fields{"access": fields{}}, "set exactly one of kubernetes and shared"},
+		"BothAccess":    {fields{"access": fields{"kubernetes": fields{}, "shared": fields{}}}, "set exactly one of kubernetes and shared"},
+		"Account":       {fields{"access": fields{"kubernetes": fields{"serviceAccountName": "*"}}}, "spec.access.kubernetes.serviceAccountName"},
+		"Limit":         {fields{"connectionLimit": int64(-2)}, "spec.connectionLimit"},
+		"NoExtension":   {fields{"extensions": []any{fields{}}}, "spec.extensions[0].name"},
+		"SameExtension": {fields{"extensions": []any{fields{"name": "a"}, fields{"name": "a"}}}, "spec.extensions[1]"},
+		"EmptySchema":   {fields{"schemas": []any{""}}, "spec.schemas[0]"},
+		"SameSchema":    {fields{"schemas": []any{"a", "a"}}, "spec.schemas[1]"},
+		"LoginLimit":    {fields{"logins": []any{fields{"name": "a", "access": "Owner", "connectionLimit": int64(-2)}}}, "spec.logins[0].connectionLimit"},
+		"LoginSecret":   {fields{"logins": []any{fields{"name": "a", "access": "Owner", "secretName": "A"}}}, "spec.logins[0].secretName"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := strings.Join(a.errors(t, fields{
+				"apiVersion": "terdut.ryuvia.com/v1alpha1", "kind": "Tenant", "metadata": fields{"name": "orders", "namespace": "shop"}, "spec": tc.spec,
+			}, nil), "\n")
+			if !strings.Contains(got, tc.wantErr) {
+				t.Errorf("want an error with %q, got %q", tc.wantErr, got)
+			}
+		})
+	}
+}
+
 // TestTenantLogins verifies the validation of additional logins.
 func TestTenantLogins(t *testing.T) {
 	a := admit(t, "configuration/definitions/tenants.yaml")

@@ -298,25 +298,6 @@ func TestProvisionInput(t *testing.T) {
 	}{
 		"Unknown":   {object(t, asking, set("x", "spec", "provision", "password")), "spec.provision.password: unknown field"},
 		"WrongType": {object(t, asking, set("x", "spec", "provision", "keys")), "spec.provision.keys: must be an array, not string"},
-		"NoKeys":    {object(t, asking, set([]any{}, "spec", "provision", "keys")), "spec.provision.keys: required"},
-		"NotNamed": {
-			object(t, asking, set([]any{map[string]any{"name": "token", "value": "sentinel"}}, "spec", "provision", "keys")),
-			"spec.provision.keys[0].name: must be one of requiredKeys",
-		},
-		"Both": {
-			object(t, asking, set([]any{map[string]any{"name": "host", "value": "sentinel", "generate": map[string]any{"length": 32.0}}}, "spec", "provision", "keys")),
-			"spec.provision.keys[0]: set exactly one of value and generate",
-		},
-		"Neither": {object(t, asking, set([]any{map[string]any{"name": "host"}}, "spec", "provision", "keys")),
-			"spec.provision.keys[0]: set exactly one of value and generate"},
-		"OtherStore": {
-			object(t, asking, set(map[string]any{"kind": "Vault", "name": "x"}, "spec", "provision", "secretStoreRef")),
-			"spec.provision.secretStoreRef.kind: must be ClusterSecretStore or SecretStore",
-		},
-		"TwoDeliveries": {
-			object(t, asking, set(map[string]any{"name": "x"}, "spec", "externalSecretRef")),
-			"spec.externalSecretRef: must not be set with provision, which creates its own ExternalSecret",
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rsp := run(t, request(tc.contract, nil))

@@ -2,7 +2,6 @@ package main
 
 import (
 	"math"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -50,16 +49,6 @@ func TestBrokenInput(t *testing.T) {
 		"Unknown":   {xr: xr(with("spec.databse", "x"), with("spec.zzz", "x")), want: "composite: spec.databse: unknown field"},
 		"DeepUnknown": {xr: xr(with("spec.extensions", []any{map[string]any{"name": "a"}, map[string]any{"nam": "b"}})),
 			want: "composite: spec.extensions[1].nam: unknown field"},
-		"LongName":  {xr: xr(with("spec.database", strings.Repeat("ä", 32))), want: "composite: spec.database: must be from 1 to 63 bytes"},
-		"EmptyName": {xr: xr(with("spec.owner", "")), want: "composite: spec.owner: must be from 1 to 63 bytes"},
-		"NUL":       {xr: xr(with("spec.owner", "a\x00b")), want: "composite: spec.owner: must not contain NUL"},
-		"ReservedOwner": {
-			reason: "A default must not violate a rule of another field.",
-			xr:     xr(with("spec.database", "pg_orders")), want: "composite: spec.owner: required, because the database name is a role name that PostgreSQL reserves",
-		},
-		"SecretName": {xr: xr(with("spec.secretName", "No_Name")),
-			want: "composite: spec.secretName: a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters"},
-		"Policy":      {xr: xr(with("spec.deletionPolicy", "Keep")), want: "composite: spec.deletionPolicy: must be Retain or Delete"},
 		"TemplateKey": {xr: xr(with("spec.secretTemplate.data.password", "x")), want: "composite: spec.secretTemplate.data.password: must not be a standard key"},
 		"TemplateCode": {
 			xr:   xr(with("spec.secretTemplate.data.A", `{{ .uri }}{{ getSecretKey "kube-system" "token" "token" }}`)),
@@ -69,12 +58,13 @@ func TestBrokenInput(t *testing.T) {
 			want: "composite: spec.secretTemplate.labels.a: must not contain placeholders"},
 		"TemplateAnnotation": {xr: xr(with("spec.secretTemplate.annotations.a", "{{ .password }}")),
 			want: "composite: spec.secretTemplate.annotations.a: must not contain placeholders"},
-		"StoreKind": {xr: xr(with("spec.secretStoreRef.kind", "Vault")),
-			want: "composite: spec.secretStoreRef.kind: must be ClusterSecretStore or SecretStore"},
-		"Limit":       {xr: xr(with("spec.connectionLimit", -2)), want: "composite: spec.connectionLimit: must be from -1 to 262143"},
-		"NoExtension": {xr: xr(with("spec.extensions", []any{map[string]any{}})), want: "composite: spec.extensions[0].name: required"},
-		"SameTwice": {xr: xr(with("spec.extensions", []any{map[string]any{"name": "a"}, map[string]any{"name": "a"}})),
-			want: "composite: spec.extensions[1].name: must not repeat"},
+		"LoginName": {xr: xr(with("spec.logins", []any{map[string]any{"name": "a/b", "access": "ReadOnly"}})),
+			want: "composite: spec.logins[0].name: must be a DNS label"},
+		"WindowStart": {xr: xr(with("spec.rotation.window.start", "24:00")), want: "composite: spec.rotation.window.start: must be a time"},
+		"WindowDuration": {xr: xr(with("spec.rotation.window", map[string]any{"start": "02:30", "duration": "30m"})),
+			want: "composite: spec.rotation.window.duration: must be from 1h to 24h"},
+		"WindowDays": {xr: xr(with("spec.rotation.window", map[string]any{"start": "02:30", "days": []any{"Mon"}})),
+			want: "composite: spec.rotation.window.days: must be days of the week"},
 		"KindOfComposed": {xr: xr(), observed: everythingWith("database", with("kind", "ConfigMap")),
 			want: `observed resource "database": kind: must be PGDatabase`},
 		"EmptyComposed": {xr: xr(), observed: map[string]*structpb.Struct{"credential": nil}, want: `observed resource "credential": kind: must be BaoSecret`},

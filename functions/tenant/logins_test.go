@@ -6,7 +6,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/testing/protocmp"
-	"google.golang.org/protobuf/types/known/structpb"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 )
@@ -190,20 +189,5 @@ func TestLoginPolicy(t *testing.T) {
 	p.run(xr(withLogins("reporting")))
 	if !strings.Contains(policy(), kvSecrets) {
 		t.Errorf("want %s in the policy, got %s", kvSecrets, policy())
-	}
-}
-
-// TestInvalidLogins verifies that invalid logins are rejected.
-func TestInvalidLogins(t *testing.T) {
-	for path, login := range map[string]map[string]any{
-		"spec.logins[0].name":            {"name": "a/b", "access": "ReadOnly"},
-		"spec.logins[0].access":          {"name": "a", "access": "Everything"},
-		"spec.logins[0].connectionLimit": {"name": "a", "access": "ReadOnly", "connectionLimit": -2},
-		"spec.logins[0].secretName":      {"name": "a", "access": "ReadOnly", "secretName": "A"},
-	} {
-		rsp := run(t, request(xr(with("spec.logins", []any{login})), map[string]*structpb.Struct{}))
-		if got := fatal(rsp); !strings.Contains(got, path+": ") {
-			t.Errorf("want an error for %s, got %q", path, got)
-		}
 	}
 }

@@ -2,9 +2,6 @@ package secretcontract
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -48,7 +45,6 @@ func newProvision(b *composite.Builder, spec v1alpha1.SecretContractSpec) *provi
 	if es := p.ExternalSecret; es.Spec.Target.Name != p.Secret {
 		es.Exists, es.Conditions = false, composite.Conditions{}
 	}
-	b.Fail(p.validate(spec))
 	return p
 }
 
@@ -67,28 +63,6 @@ func setDefaults(s *v1alpha1.Provision) {
 			g.Length = cmp.Or(g.Length, defaultLength)
 		}
 	}
-}
-
-// validate rejects values for which the API server would reject a composed resource.
-func (p *provision) validate(in v1alpha1.SecretContractSpec) error {
-	if in.ExternalSecretRef != nil {
-		return errors.New("spec.externalSecretRef: must not be set with provision, which creates its own ExternalSecret")
-	}
-	if k := p.spec.SecretStoreRef.Kind; k != delivery.ClusterStoreKind && k != delivery.StoreKind {
-		return errors.New("spec.provision.secretStoreRef.kind: must be ClusterSecretStore or SecretStore")
-	}
-	if len(p.spec.Keys) == 0 {
-		return errors.New("spec.provision.keys: required")
-	}
-	for i, k := range p.spec.Keys {
-		switch {
-		case !slices.Contains(p.requiredKeys, k.Name):
-			return fmt.Errorf("spec.provision.keys[%d].name: must be one of requiredKeys", i)
-		case k.Value == nil && k.Generate == nil, k.Value != nil && k.Generate != nil:
-			return fmt.Errorf("spec.provision.keys[%d]: set exactly one of value and generate", i)
-		}
-	}
-	return nil
 }
 
 // compose composes the BaoSecret once the name of the Secret is free, and then the ExternalSecret.

@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -84,17 +85,29 @@ func stringMap[V ~string](in map[string]V) map[string]string {
 	return out
 }
 
-// secretTemplate rejects template code, and keys that the login check needs. The schema has the same
-// rules.
-func (v *validator) secretTemplate(s *v1alpha1.SecretTemplate) {
+// validateSecretTemplate rejects template code, and keys that the login check needs. The schema has
+// the same rules.
+func validateSecretTemplate(s *v1alpha1.SecretTemplate) error {
+	if s == nil {
+		return nil
+	}
 	for _, k := range slices.Sorted(maps.Keys(s.Labels)) {
-		v.require("secretTemplate.labels."+k, !strings.Contains(string(s.Labels[k]), "{{"), "must not contain placeholders")
+		if strings.Contains(string(s.Labels[k]), "{{") {
+			return fmt.Errorf("spec.secretTemplate.labels.%s: must not contain placeholders", k)
+		}
 	}
 	for _, k := range slices.Sorted(maps.Keys(s.Annotations)) {
-		v.require("secretTemplate.annotations."+k, !strings.Contains(string(s.Annotations[k]), "{{"), "must not contain placeholders")
+		if strings.Contains(string(s.Annotations[k]), "{{") {
+			return fmt.Errorf("spec.secretTemplate.annotations.%s: must not contain placeholders", k)
+		}
 	}
 	for _, k := range slices.Sorted(maps.Keys(s.Data)) {
-		v.require("secretTemplate.data."+k, !slices.Contains(ownedKeys, k), "must not be a standard key")
-		v.require("secretTemplate.data."+k, secretValue.MatchString(string(s.Data[k])), "must have a placeholder such as {{ .uri }} after each {{")
+		switch {
+		case slices.Contains(ownedKeys, k):
+			return fmt.Errorf("spec.secretTemplate.data.%s: must not be a standard key", k)
+		case !secretValue.MatchString(string(s.Data[k])):
+			return fmt.Errorf("spec.secretTemplate.data.%s: must have a placeholder such as {{ .uri }} after each {{", k)
+		}
 	}
+	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/structpb"
@@ -13,7 +12,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
-	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
@@ -31,9 +29,6 @@ const (
 
 var weekdays = []string{"Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"}
 
-// maxConnectionLimit is the limit of PostgreSQL (MAX_BACKENDS).
-const maxConnectionLimit = 262143
-
 // specOf returns the spec of a Tenant with defaults.
 func specOf(xr *structpb.Struct, subject composite.Subject) (v1alpha1.TenantSpec, error) {
 	own := composite.OwnSpec(xr)
@@ -43,9 +38,6 @@ func specOf(xr *structpb.Struct, subject composite.Subject) (v1alpha1.TenantSpec
 	var spec v1alpha1.TenantSpec
 	if err := composite.DecodeStrict(own, &spec); err != nil {
 		return spec, fmt.Errorf("spec.%w", err)
-	}
-	if spec.Owner == nil && spec.Database != nil && reservedRole(*spec.Database) {
-		return spec, errors.New("spec.owner: required, because the database name is a role name that PostgreSQL reserves")
 	}
 	setDefaults(&spec, subject)
 	return spec, validate(spec)
@@ -70,96 +62,33 @@ func setDefaults(spec *v1alpha1.TenantSpec, subject composite.Subject) {
 	}
 }
 
-// validate rejects values for which the API server would reject a composed resource.
+// validate repeats the rules of the schema that the function itself depends on: those that protect
+// secrets, and those without which a rotation has no slot. The API server checks all others.
 func validate(spec v1alpha1.TenantSpec) error {
-	v := &validator{}
-	v.identifier("database", *spec.Database)
-	v.identifier("owner", *spec.Owner)
-	v.name("secretName", validation.IsDNS1123Subdomain(*spec.SecretName))
-	v.connectionLimit("connectionLimit", *spec.ConnectionLimit)
-	policy, kind := spec.DeletionPolicy, spec.SecretStoreRef.Kind
-	v.require("deletionPolicy", policy == commonv1alpha1.DeletionRetain || policy == commonv1alpha1.DeletionDelete, "must be Retain or Delete")
-	v.require("secretStoreRef.kind", kind == delivery.ClusterStoreKind || kind == delivery.StoreKind, "must be ClusterSecretStore or SecretStore")
-	if a := spec.Access; a != nil {
-		both, neither := a.Kubernetes != nil && a.Shared != nil, a.Kubernetes == nil && a.Shared == nil
-		v.require("access", !both && !neither, "set exactly one of kubernetes and shared")
-		if k := a.Kubernetes; k != nil && k.ServiceAccountName != nil {
-			v.name("access.kubernetes.serviceAccountName", validation.IsDNS1123Subdomain(*k.ServiceAccountName))
+	errs := []error{validateSecretTemplate(spec.SecretTemplate), validateWindow("spec", spec.Rotation)}
+	for i, l := range spec.Logins {
+		path := fmt.Sprintf("spec.logins[%d]", i)
+		if len(validation.IsDNS1123Label(l.Name)) > 0 { // The name is part of a path in OpenBao.
+			return fmt.Errorf("%s.name: must be a DNS label", path)
 		}
+		errs = append(errs, validateWindow(path, l.Rotation))
 	}
-	if spec.SecretTemplate != nil {
-		v.secretTemplate(spec.SecretTemplate)
-	}
-	v.window("", spec.Rotation)
-	seen := map[string]bool{}
-	for i, e := range spec.Extensions {
-		path := fmt.Sprintf("extensions[%d].name", i)
-		v.require(path, e.Name != "", "required")
-		v.require(path, !seen[e.Name], "must not repeat")
-		seen[e.Name] = true
-	}
-	for i, name := range spec.Schemas {
-		path := fmt.Sprintf("schemas[%d]", i)
-		v.identifier(path, name)
-		v.require(path, slices.Index(spec.Schemas, name) == i, "must not repeat")
-	}
-	v.logins(spec.Logins)
-	return v.err
+	return errors.Join(errs...)
 }
 
-// A validator keeps the error of the first invalid field. Paths are relative to the spec.
-type validator struct{ err error }
-
-func (v *validator) require(path string, valid bool, rule string) {
-	if !valid && v.err == nil {
-		v.err = fmt.Errorf("spec.%s: %s", path, rule)
-	}
-}
-
-func (v *validator) name(path string, violations []string) {
-	v.require(path, len(violations) == 0, strings.Join(violations, "; "))
-}
-
-func (v *validator) identifier(path, name string) {
-	v.require(path, name != "" && len(name) <= dbname.MaxLength, fmt.Sprintf("must be from 1 to %d bytes", dbname.MaxLength))
-	v.require(path, !strings.ContainsRune(name, 0), "must not contain NUL")
-}
-
-func (v *validator) connectionLimit(path string, n int32) {
-	v.require(path, n >= -1 && n <= maxConnectionLimit, fmt.Sprintf("must be from -1 to %d", maxConnectionLimit))
-}
-
-func (v *validator) logins(logins []v1alpha1.TenantLogin) {
-	levels := []postgresqlv1alpha1.LoginAccess{postgresqlv1alpha1.AccessReadOnly, postgresqlv1alpha1.AccessReadWrite, postgresqlv1alpha1.AccessOwner}
-	seen := map[string]bool{}
-	for i, l := range logins {
-		path := fmt.Sprintf("logins[%d].", i)
-		v.name(path+"name", validation.IsDNS1123Label(l.Name))
-		v.require(path+"name", !seen[l.Name], "must not repeat")
-		seen[l.Name] = true
-		v.require(path+"access", slices.Contains(levels, l.Access), "must be ReadOnly, ReadWrite or Owner")
-		v.window(path, l.Rotation)
-		v.connectionLimit(path+"connectionLimit", *l.ConnectionLimit)
-		v.name(path+"secretName", validation.IsDNS1123Subdomain(*l.SecretName))
-	}
-}
-
-func (v *validator) window(path string, r *v1alpha1.TenantRotation) {
+func validateWindow(path string, r *v1alpha1.TenantRotation) error {
 	if r == nil || r.Window == nil {
-		return
+		return nil
 	}
 	w := r.Window
-	_, err := time.Parse("15:04", w.Start)
-	v.require(path+"rotation.window.start", err == nil, "must be a time like 02:30")
-	d := w.Duration
-	v.require(path+"rotation.window.duration", d == nil || d.Duration >= time.Hour && d.Duration <= 24*time.Hour, "must be from 1h to 24h")
-	for i, day := range w.Days {
-		v.require(fmt.Sprintf("%srotation.window.days[%d]", path, i), slices.Contains(weekdays, day), "must be a day of the week like Monday")
+	if _, err := time.Parse("15:04", w.Start); err != nil {
+		return fmt.Errorf("%s.rotation.window.start: must be a time like 02:30", path)
 	}
-}
-
-// reservedRole reports whether PostgreSQL reserves a role name, see CREATE ROLE in its
-// documentation.
-func reservedRole(name string) bool {
-	return strings.HasPrefix(name, "pg_") || name == "public" || name == "none"
+	if d := w.Duration; d != nil && (d.Duration < time.Hour || d.Duration > 24*time.Hour) {
+		return fmt.Errorf("%s.rotation.window.duration: must be from 1h to 24h", path)
+	}
+	if slices.ContainsFunc(w.Days, func(day string) bool { return !slices.Contains(weekdays, day) }) {
+		return fmt.Errorf("%s.rotation.window.days: must be days of the week like Monday", path)
+	}
+	return nil
 }
