@@ -40,6 +40,7 @@ func TestProvisionInput(t *testing.T) {
 		},
 		"SomeKeys":  {secret, rules, `, "provision": {"keys": [{"name": "host", "value": "db"}]}`, "", ""},
 		"Symbols":   {secret, rules, `, "provision": {"keys": [{"name": "password", "generate": {"length": 64, "symbols": true}}]}`, "", ""},
+		"NoSecret":  {"", rules, plain, "", "spec.secretRef.name"},
 		"NoKeys":    {secret, rules, `, "provision": {}`, "", "spec.provision.keys: Required value"},
 		"EmptyKeys": {secret, rules, `, "provision": {"keys": []}`, "", "spec.provision.keys: Invalid value: 0"},
 		"Twice": {

@@ -279,11 +279,9 @@ func TestBrokenInput(t *testing.T) {
 		check *structpb.Struct
 		want  string
 	}{
-		"Empty": {&structpb.Struct{}, nil, "cannot compose resources: composite: metadata.name: required"},
-		"NoSecretRef": {object(t, xr, func(m map[string]any) { delete(m["spec"].(map[string]any), "secretRef") }), nil,
-			"cannot compose resources: spec.secretRef: required"},
-		"UnknownRule": {object(t, xr, set("x", "spec", "entropy")), nil, "cannot compose resources: spec.entropy: unknown field"},
-		"WrongType":   {object(t, xr, set("x", "spec", "requiredKeys")), nil, "cannot compose resources: spec.requiredKeys: must be an array, not string"},
+		"Empty":       {&structpb.Struct{}, nil, "cannot compose resources: composite: metadata.name: required"},
+		"UnknownRule": {object(t, xr, set("x", "spec", "entropy")), nil, "cannot compose resources: composite: spec.entropy: unknown field"},
+		"WrongType":   {object(t, xr, set("x", "spec", "requiredKeys")), nil, "cannot compose resources: composite: spec.requiredKeys: must be an array, not string"},
 		"AnotherKind": {object(t, xr), object(t, checked, set("Team", "kind")), `cannot compose resources: observed resource "check": kind: must be SecretCheck`},
 		"BrokenStatus": {object(t, xr), object(t, checked, set("x", "status", "conditions")),
 			`cannot compose resources: observed resource "check": status.conditions: must be an array, not string`},

@@ -291,7 +291,7 @@ func FuzzProvision(f *testing.F) {
 
 // TestProvisionInput verifies that invalid input is a fatal result without the value.
 func TestProvisionInput(t *testing.T) {
-	const prefix = "cannot compose resources: "
+	const prefix = "cannot compose resources: composite: "
 	for name, tc := range map[string]struct {
 		contract *structpb.Struct
 		want     string

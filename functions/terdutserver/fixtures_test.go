@@ -70,7 +70,14 @@ func manifest(apiVersion, kind, name string, l, spec map[string]any, mods ...mod
 	return object(map[string]any{
 		"apiVersion": apiVersion, "kind": kind,
 		"metadata": map[string]any{"namespace": "ops", "name": name, "labels": l}, "spec": spec,
-	}, append(mods, stamped)...)
+	}, append(mods, stamped, withoutEmptyLabels)...)
+}
+
+func withoutEmptyLabels(obj map[string]any) {
+	metadata := obj["metadata"].(map[string]any)
+	if l, _ := metadata["labels"].(map[string]any); len(l) == 0 {
+		delete(metadata, "labels")
+	}
 }
 
 // observed returns a desired object as the API server stores it.

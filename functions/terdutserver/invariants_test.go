@@ -247,7 +247,8 @@ func validNames(t *testing.T, observed map[string]*structpb.Struct) {
 			t.Errorf("%s and %s are both %s %q", resource, other, kind, n)
 		}
 		byName[kind+n] = resource
-		for k, v := range m["labels"].(map[string]any) {
+		labels, _ := m["labels"].(map[string]any)
+		for k, v := range labels {
 			if errs := validation.IsValidLabelValue(fmt.Sprint(v)); len(errs) > 0 {
 				t.Errorf("%s: label %s: %v", resource, k, errs)
 			}

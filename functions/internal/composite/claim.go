@@ -7,8 +7,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/utils/ptr"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"github.com/crossplane/function-sdk-go/request"
@@ -41,9 +42,8 @@ func RequireClaim(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) (
 		// Crossplane would take the response as final, and delete all composed resources.
 		return false, errors.New("claims need a version of Crossplane that supports required resources")
 	}
-	rsp.Requirements = &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{requirementClaim: {
-		ApiVersion: ref.APIVersion, Kind: ref.Kind, Namespace: ptr.To(ref.Namespace), Match: &fnv1.ResourceSelector_MatchName{MatchName: ref.Name},
-	}}}
+	selector := ByName(ref.GroupVersionKind(), ref.Namespace, ref.Name)
+	rsp.Requirements = &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{requirementClaim: selector}}
 	_, fetched = req.GetRequiredResources()[requirementClaim]
 	return fetched, nil
 }
@@ -71,49 +71,39 @@ func OwnSpec(obj *structpb.Struct) *structpb.Struct {
 	return out
 }
 
-// A reference to a claim or to a composite resource.
-type reference struct {
-	APIVersion string `json:"apiVersion"`
-	Kind       string `json:"kind"`
-	Namespace  string `json:"namespace"`
-	Name       string `json:"name"`
-}
-
-func (r reference) groupKind() schema.GroupKind {
-	return schema.FromAPIVersionAndKind(r.APIVersion, r.Kind).GroupKind()
+// A binding has the references between a composite resource and its claim. Each has one of them.
+type binding struct {
+	ClaimRef    *corev1.ObjectReference `json:"claimRef"`
+	ResourceRef corev1.ObjectReference  `json:"resourceRef"`
 }
 
 func groupKindOf(xr *structpb.Struct) schema.GroupKind {
-	return reference{APIVersion: xr.GetFields()["apiVersion"].GetStringValue(), Kind: xr.GetFields()["kind"].GetStringValue()}.groupKind()
+	return schema.FromAPIVersionAndKind(field(xr, "apiVersion").GetStringValue(), field(xr, "kind").GetStringValue()).GroupKind()
 }
 
-func claimRefOf(xr *structpb.Struct) (reference, error) {
-	obj := struct {
-		Spec struct {
-			ClaimRef *reference `json:"claimRef"`
-		} `json:"spec"`
-	}{}
-	if err := Decode(Pick(xr, "spec"), &obj); err != nil {
-		return reference{}, err
+func claimRefOf(xr *structpb.Struct) (*corev1.ObjectReference, error) {
+	var o Object[binding, struct{}]
+	if err := decode(Pick(xr, "spec"), &o); err != nil {
+		return nil, err
 	}
-	ref := obj.Spec.ClaimRef
+	ref := o.Spec.ClaimRef
 	switch {
 	case ref == nil:
-		return reference{}, errors.New("spec.claimRef: required for a cluster-scoped composite resource, " +
+		return nil, errors.New("spec.claimRef: required for a cluster-scoped composite resource, " +
 			"because composed resources are in the namespace of the claim")
 	case slices.Contains([]string{ref.APIVersion, ref.Kind, ref.Namespace, ref.Name}, ""):
-		return reference{}, errors.New("spec.claimRef: must have apiVersion, kind, namespace and name")
-	case ref.groupKind().Group != groupKindOf(xr).Group:
+		return nil, errors.New("spec.claimRef: must have apiVersion, kind, namespace and name")
+	case ref.GroupVersionKind().Group != groupKindOf(xr).Group:
 		// A claim always has the same group. The function must not read other kinds, such as
 		// Secrets.
-		return reference{}, errors.New("spec.claimRef.apiVersion: must have the API group of the composite resource")
+		return nil, errors.New("spec.claimRef.apiVersion: must have the API group of the composite resource")
 	}
-	return *ref, nil
+	return ref, nil
 }
 
 // subjectOfClaim returns the claim of a cluster-scoped composite resource as a Subject. It verifies
 // that the two objects refer to each other.
-func subjectOfClaim(xr *structpb.Struct, m Meta, required map[string][]*structpb.Struct) (Subject, error) {
+func subjectOfClaim(xr *structpb.Struct, m metav1.ObjectMeta, required map[string][]*structpb.Struct) (Subject, error) {
 	ref, err := claimRefOf(xr)
 	if err != nil {
 		return Subject{}, err
@@ -122,20 +112,15 @@ func subjectOfClaim(xr *structpb.Struct, m Meta, required map[string][]*structpb
 	if len(items) == 0 {
 		return Subject{}, fmt.Errorf("spec.claimRef: %s %q does not exist in namespace %q", ref.Kind, ref.Name, ref.Namespace)
 	}
-	claim := struct {
-		Metadata Meta `json:"metadata"`
-		Spec     struct {
-			ResourceRef reference `json:"resourceRef"`
-		} `json:"spec"`
-	}{}
-	if err := Decode(Pick(items[0], "metadata", "spec"), &claim); err != nil {
+	var claim Object[binding, struct{}]
+	if err := decode(Pick(items[0], "metadata", "spec"), &claim); err != nil {
 		return Subject{}, fmt.Errorf("claim: %w", err)
 	}
 	c := claim.Metadata
 	switch {
 	case c.Namespace != ref.Namespace || c.Name != ref.Name || c.UID == "":
 		return Subject{}, errors.New("claim: does not match spec.claimRef")
-	case claim.Spec.ResourceRef.Name != m.Name || claim.Spec.ResourceRef.groupKind() != groupKindOf(xr):
+	case claim.Spec.ResourceRef.Name != m.Name || claim.Spec.ResourceRef.GroupVersionKind().GroupKind() != groupKindOf(xr):
 		// Anyone who can create a composite resource can refer to any claim.
 		return Subject{}, fmt.Errorf("claim: spec.resourceRef does not refer to this composite resource, %q", m.Name)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
@@ -218,22 +219,24 @@ func TestSubjectOfClaim(t *testing.T) {
 // Otherwise, a claim that takes over a composite resource could read data of the previous claim.
 func TestObserveNamespace(t *testing.T) {
 	xr, claim := claimtest.Convert(tenant(t))
-	s, err := composite.SubjectOf(xr, map[string][]*structpb.Struct{"claim": {claim}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	for namespace, want := range map[string]string{
 		"shop": "", "bank": `observed resource "database": metadata.namespace: must be "shop"`,
 		"": `observed resource "database": metadata.namespace: must be "shop"`,
 	} {
 		database := object(t, map[string]any{"kind": "PGDatabase", "metadata": map[string]any{"name": "orders", "namespace": namespace}})
-		o, err := composite.Observe[struct{}, struct{}](s, map[string]*structpb.Struct{"database": database}, "database", "PGDatabase")
-		got := ""
+		b, err := composite.NewBuilder(composite.Input{
+			Composite: xr, Observed: map[string]*structpb.Struct{"database": database}, Required: map[string][]*structpb.Struct{"claim": {claim}},
+		}, &map[string]any{})
 		if err != nil {
-			got = err.Error()
+			t.Fatal(err)
 		}
-		if got != want || (o != nil) != (want == "") {
-			t.Errorf("namespace %q: want error %q, got %q and %v", namespace, want, got, o)
+		o := composite.Get[struct{}, struct{}](b, "database", schema.GroupVersionKind{Kind: "PGDatabase"})
+		got := ""
+		if b.Err != nil {
+			got = b.Err.Error()
+		}
+		if got != want || (o.Metadata.Name != "") != (want == "") {
+			t.Errorf("namespace %q: want error %q, got %q and %v", namespace, want, got, o.Object)
 		}
 	}
 }

@@ -33,8 +33,8 @@ func field(s *structpb.Struct, path ...string) (v *structpb.Value) {
 	return v
 }
 
-// Decode converts a struct to a Go value. It ignores unknown fields.
-func Decode(s *structpb.Struct, into any) error {
+// decode converts a struct to a Go value. It ignores unknown fields.
+func decode(s *structpb.Struct, into any) error {
 	b, err := json.Marshal(s.AsMap()) // Twice as fast as protojson.Marshal.
 	if err != nil {
 		return fmt.Errorf("cannot convert to JSON: %w", err)
@@ -42,8 +42,8 @@ func Decode(s *structpb.Struct, into any) error {
 	return withPath(kjson.UnmarshalCaseSensitivePreserveInts(b, into))
 }
 
-// DecodeStrict is like Decode, but unknown fields are an error.
-func DecodeStrict(s *structpb.Struct, into any) error {
+// decodeStrict is like decode, but unknown fields are an error.
+func decodeStrict(s *structpb.Struct, into any) error {
 	b, err := json.Marshal(s.AsMap())
 	if err != nil {
 		return fmt.Errorf("cannot convert to JSON: %w", err)
@@ -55,15 +55,11 @@ func DecodeStrict(s *structpb.Struct, into any) error {
 	if len(unknown) == 0 {
 		return nil
 	}
-	// The order of the errors is random. Report the first field by name, so that the message is
-	// stable.
-	first := ""
-	for _, e := range unknown {
-		if fe, ok := errors.AsType[kjson.FieldError](e); ok && (first == "" || fe.FieldPath() < first) {
-			first = fe.FieldPath()
-		}
+	// json.Marshal sorts the fields, so each call reports the same one.
+	if first, ok := errors.AsType[kjson.FieldError](unknown[0]); ok {
+		return fmt.Errorf("%s: unknown field", first.FieldPath())
 	}
-	return fmt.Errorf("%s: unknown field", first)
+	return unknown[0]
 }
 
 // withPath adds the path of a field with the wrong type. The message does not have the value,

@@ -2,10 +2,10 @@ package composite
 
 import (
 	"cmp"
-	"fmt"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
@@ -13,34 +13,17 @@ import (
 // ClusterProviderConfig is the kind of the provider configs that composed resources use.
 const ClusterProviderConfig = "ClusterProviderConfig"
 
-// An Object has the fields of an observed composed resource that a function reads.
+// An Object has the fields of a composed or required resource that a function reads.
 type Object[Spec, Status any] struct {
-	Kind     string `json:"kind"`
-	Metadata Meta   `json:"metadata"`
-	Spec     Spec   `json:"spec"`
-	Status   Status `json:"status"`
+	Kind     string            `json:"kind"`
+	Metadata metav1.ObjectMeta `json:"metadata"`
+	Spec     Spec              `json:"spec"`
+	Status   Status            `json:"status"`
 }
 
-// Observe returns an observed composed resource, or nil if it does not exist. A resource in another
-// namespace is an error, so that a composite resource cannot reveal data of another namespace.
-func Observe[Spec, Status any](s Subject, observed map[string]*structpb.Struct, name, kind string) (*Object[Spec, Status], error) {
-	resource, ok := observed[name]
-	if !ok {
-		return nil, nil
-	}
-	o := &Object[Spec, Status]{}
-	err := Decode(resource, o)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("observed resource %q: %w", name, err)
-	case o.Kind != kind:
-		return nil, fmt.Errorf("observed resource %q: kind: must be %s", name, kind)
-	case o.Metadata.Name == "":
-		return nil, fmt.Errorf("observed resource %q: metadata.name: required", name)
-	case o.Metadata.Namespace != s.Namespace:
-		return nil, fmt.Errorf("observed resource %q: metadata.namespace: must be %q", name, s.Namespace)
-	}
-	return o, nil
+// Controller returns the reference to the controller of the object. It is empty if there is none.
+func (o *Object[Spec, Status]) Controller() metav1.OwnerReference {
+	return ptr.Deref(metav1.GetControllerOf(&o.Metadata), metav1.OwnerReference{})
 }
 
 // Conditions are the conditions of a managed resource. They are current if the provider has set

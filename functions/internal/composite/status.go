@@ -91,7 +91,7 @@ func HasCondition(xr *structpb.Struct, conditionType string) bool {
 // none.
 func statusOf(obj *structpb.Struct) xpv2.ManagedResourceStatus {
 	var status xpv2.ManagedResourceStatus
-	if Decode(Pick(field(obj, "status").GetStructValue(), "conditions", "observedGeneration"), &status) != nil {
+	if decode(Pick(field(obj, "status").GetStructValue(), "conditions", "observedGeneration"), &status) != nil {
 		return xpv2.ManagedResourceStatus{}
 	}
 	return status

@@ -2,39 +2,13 @@ package composite
 
 import (
 	"errors"
-	"slices"
 
 	"google.golang.org/protobuf/types/known/structpb"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 )
-
-// A Meta has the fields of metadata that functions read.
-type Meta struct {
-	Namespace         string            `json:"namespace"`
-	Name              string            `json:"name"`
-	UID               types.UID         `json:"uid"`
-	Generation        int64             `json:"generation"`
-	Annotations       map[string]string `json:"annotations"`
-	DeletionTimestamp string            `json:"deletionTimestamp"`
-	CreationTimestamp string            `json:"creationTimestamp"`
-	Labels            map[string]string `json:"labels"`
-	OwnerReferences   []OwnerReference  `json:"ownerReferences"`
-}
-
-// An OwnerReference has the fields of an owner reference that functions read.
-type OwnerReference struct {
-	Kind       string    `json:"kind"`
-	Name       string    `json:"name"`
-	UID        types.UID `json:"uid"`
-	Controller bool      `json:"controller"`
-}
-
-// ControlledBy reports whether the object with this UID is the controller.
-func (m Meta) ControlledBy(uid types.UID) bool {
-	return slices.ContainsFunc(m.OwnerReferences, func(r OwnerReference) bool { return r.Controller && r.UID == uid })
-}
 
 // A Subject is the object that a user has created: a namespaced composite resource, or the claim of
 // a cluster-scoped one. Functions derive names, paths and status.observedGeneration from it, so that
@@ -84,18 +58,16 @@ func (s Subject) ReportableGeneration(observed int64) int64 {
 }
 
 // metadataOf returns the metadata of a composite resource.
-func metadataOf(xr *structpb.Struct) (Meta, error) {
-	out := struct {
-		Metadata Meta `json:"metadata"`
-	}{}
-	err := Decode(Pick(xr, "metadata"), &out)
-	switch m := out.Metadata; {
+func metadataOf(xr *structpb.Struct) (metav1.ObjectMeta, error) {
+	var o Object[struct{}, struct{}]
+	err := decode(Pick(xr, "metadata"), &o)
+	switch {
 	case err != nil:
-		return m, err
-	case m.Name == "":
-		return m, errors.New("metadata.name: required")
-	case m.UID == "":
-		return m, errors.New("metadata.uid: required")
+		return o.Metadata, err
+	case o.Metadata.Name == "":
+		return o.Metadata, errors.New("metadata.name: required")
+	case o.Metadata.UID == "":
+		return o.Metadata, errors.New("metadata.uid: required")
 	}
-	return out.Metadata, nil
+	return o.Metadata, nil
 }

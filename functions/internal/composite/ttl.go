@@ -67,9 +67,6 @@ func createdAt(o *structpb.Struct) time.Time {
 
 // Time parses a timestamp of an object. It returns the zero time if there is none.
 func Time(text string) time.Time {
-	t, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return time.Time{}
-	}
+	t, _ := time.Parse(time.RFC3339, text)
 	return t
 }

@@ -140,7 +140,7 @@ conditions: [{type: Ready, status: "False", reason: ResourceSyncedError, message
 			if err := yaml.Unmarshal([]byte(manifest+strings.ReplaceAll(tc.status, "\n", "\n  ")), es); err != nil {
 				t.Fatal(err)
 			}
-			d := Get(&composite.Builder{Observed: map[string]*structpb.Struct{ResourceExternalSecret: es}}, "")
+			d := Get(&composite.Builder{Input: composite.Input{Observed: map[string]*structpb.Struct{ResourceExternalSecret: es}}}, "")
 			got := want{Ready: d.Synced(), Written: d.Written()}
 			if !got.Ready {
 				got.Reason = d.DeliveredCondition("SecretProjected", "").Reason

@@ -8,11 +8,8 @@
 package secretcontract
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
@@ -50,21 +47,13 @@ type check = composite.Composed[checkSpec, secretsv1alpha1.SecretCheckStatus]
 
 // Compose returns the composed resources, the status and the conditions of a SecretContract.
 func Compose(in composite.Input) (*composite.Composition, error) {
-	b, err := composite.NewBuilder(in)
+	var spec v1alpha1.SecretContractSpec
+	b, err := composite.NewBuilder(in, &spec)
 	if err != nil {
 		return nil, err
 	}
-	// Unknown fields are an error, because a rule that this version does not know would not be checked.
-	rawSpec, spec := composite.OwnSpec(in.Composite), v1alpha1.SecretContractSpec{}
-	if err := composite.DecodeStrict(rawSpec, &spec); err != nil {
-		return nil, fmt.Errorf("spec.%w", err)
-	}
-	if _, ok := rawSpec.GetFields()["secretRef"]; !ok {
-		return nil, errors.New("spec.secretRef: required")
-	}
-
 	p := newProvision(b, spec)
-	c := composeCheck(b, rawSpec, p)
+	c := composeCheck(b, p)
 	provisioned := composite.Condition{Type: v1alpha1.TypeProvisioned, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNotConfigured}
 	if p != nil {
 		provisioned = p.compose(c)
@@ -91,9 +80,10 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 // failed one: Crossplane sends an event in each reconcile while a composed resource is not ready.
 //
 // The check copies contractGeneration to its status, which shows whether its result is current.
-func composeCheck(b *composite.Builder, spec *structpb.Struct, p *provision) *check {
+func composeCheck(b *composite.Builder, p *provision) *check {
 	c := composite.Get[checkSpec, secretsv1alpha1.SecretCheckStatus](b, ResourceCheck, secretsv1alpha1.SecretCheckGroupVersionKind)
 	c.GenerateName = true
+	spec := composite.OwnSpec(b.Composite)
 	forProvider := composite.Pick(spec, copiedFields...).AsMap()
 	forProvider["contractGeneration"] = b.Subject.Generation
 	if b.Subject.ClaimDiffers {
@@ -175,7 +165,7 @@ func resultStatus(b *composite.Builder, p *provision) map[string]any {
 // unknownConditions returns the conditions of a contract whose check has no result.
 func unknownConditions(c *check, subject composite.Subject) []composite.Condition {
 	message := "The provider has not checked this generation yet."
-	drifted := c.Exists && c.Metadata.DeletionTimestamp == "" && !c.UpToDate
+	drifted := c.Exists && c.Metadata.DeletionTimestamp == nil && !c.UpToDate
 	switch {
 	case paused(c):
 		message = c.String() + " is paused: remove its annotation crossplane.io/paused or its managementPolicies."

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
@@ -187,13 +186,12 @@ func (t *tenant) composeAccount(role roleSpec) {
 	if !usedByRole && !usedByStore {
 		return
 	}
-	manifest, err := structpb.NewStruct(map[string]any{
+	manifest := t.Encode(map[string]any{
 		"apiVersion": "v1", "kind": "ServiceAccount",
 		"metadata": map[string]any{"namespace": t.Subject.Namespace, "name": name},
 		// No Pod uses it. External Secrets requests a token when it logs in.
 		"automountServiceAccountToken": false,
 	})
-	t.Fail(err)
 	t.Resources[resourceAccount] = composite.Resource{Manifest: manifest, Ready: t.access.account.Exists}
 }
 

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"strings"
 
-	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 	"k8s.io/utils/ptr"
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
@@ -23,7 +22,6 @@ import (
 type tenant struct {
 	*composite.Builder
 
-	in   composite.Input
 	spec v1alpha1.TenantSpec
 
 	database *pgDatabase
@@ -31,15 +29,13 @@ type tenant struct {
 	credential *credential
 	access     access
 	logins     []*additionalLogin
-
-	requirements map[string]*fnv1.ResourceSelector
 }
 
 // Compose returns the composed resources, the status and the conditions of a Tenant.
 func Compose(in composite.Input) (*composite.Composition, error) {
 	t, err := newTenant(in)
 	if err != nil {
-		return nil, fmt.Errorf("composite: %w", err)
+		return nil, err
 	}
 
 	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
@@ -58,23 +54,23 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	if revoking := t.composeRemovedLogins(); len(revoking) > 0 {
 		logins = composite.Waiting(v1alpha1.TypeLoginsReady, "%s", strings.Join(revoking, " "))
 	}
-	if t.Err != nil {
-		return nil, t.Err
-	}
-	return t.report(logins)
+	out := t.report(logins)
+	return out, t.Err
 }
 
 // newTenant parses a composite resource and its composed resources.
 func newTenant(in composite.Input) (*tenant, error) {
-	b, err := composite.NewBuilder(in)
+	var spec v1alpha1.TenantSpec
+	b, err := composite.NewBuilder(in, &spec)
 	if err != nil {
 		return nil, err
 	}
-	t := &tenant{Builder: b, in: in, access: getAccess(b)}
-	t.database = composite.Get[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus](b, "database", postgresqlv1alpha1.PGDatabaseGroupVersionKind)
-	if t.spec, err = specOf(in.Composite, b.Subject); err != nil {
-		return nil, err
+	if err := validate(spec); err != nil {
+		return nil, fmt.Errorf("composite: %w", err)
 	}
+	setDefaults(&spec, b.Subject)
+	t := &tenant{Builder: b, spec: spec, access: getAccess(b)}
+	t.database = composite.Get[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus](b, "database", postgresqlv1alpha1.PGDatabaseGroupVersionKind)
 	t.credential = t.newCredential("", names.Path(b.Subject.Namespace, b.Subject.Name), *t.spec.SecretName)
 	t.credential.verifiedVersion = t.database.Status.AtProvider.CredentialVersion.KV
 	t.credential.setRole(*t.spec.Owner, t.spec.Rotation, t.database.Status.AtProvider.CredentialObservation)

@@ -117,7 +117,7 @@ func (l *additionalLogin) compose(secretTaken bool) composite.Condition {
 func (l *additionalLogin) usernameIsKnown() bool {
 	// A Tenant is certainly new if it has written the only version of the owner role's KV secret.
 	owner := l.tenant.credential
-	kv, baoSecretCreated := owner.KV(), composite.Time(owner.BaoSecret.Metadata.CreationTimestamp)
+	kv, baoSecretCreated := owner.KV(), owner.BaoSecret.Metadata.CreationTimestamp.Time
 	kvIsInherited := kv.CreatedTime != nil && kv.CreatedTime.Time.Before(baoSecretCreated)
 	tenantIsNew := kv.Version <= 1 && !kvIsInherited
 	return tenantIsNew || l.observed.Login != ""

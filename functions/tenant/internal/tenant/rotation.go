@@ -63,7 +63,7 @@ func (c *credential) planRotation(role roleState) {
 	case leaked: // A leaked password is replaced without waiting.
 	case next.Trigger != c.rotation.Trigger:
 		c.waitMessage = c.rotationWaitMessage(role)
-	case !scheduled.IsZero() && !scheduled.After(c.tenant.in.Now):
+	case !scheduled.IsZero() && !scheduled.After(c.tenant.Now):
 		next.ScheduledTime = &metav1.Time{Time: scheduled}
 		c.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.ready), c.rotationWaitMessage(role))
 	default:
@@ -126,7 +126,7 @@ func (c *credential) lastRotation() openbaov1alpha1.Rotation {
 // leakedAt returns the last leak, or nil. It never goes back, so GitOps can remove or revert the field.
 func (c *credential) leakedAt() *metav1.Time {
 	known := commonv1alpha1.Latest(c.observed.LeakedAt, c.lastRotation().LeakedAt)
-	if t := c.request.LeakedAt; t != nil && t.Sub(c.tenant.in.Now) <= maxClockSkew {
+	if t := c.request.LeakedAt; t != nil && t.Sub(c.tenant.Now) <= maxClockSkew {
 		return commonv1alpha1.Latest(t, known)
 	}
 	return known

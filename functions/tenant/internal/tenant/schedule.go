@@ -7,7 +7,6 @@ import (
 	"time"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
-	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
@@ -30,7 +29,7 @@ func (c *credential) rotationTime() time.Time {
 	}
 	// The creation time comes from OpenBao's clock. If that is behind, count from the last
 	// scheduled rotation.
-	if last := c.lastRotation().ScheduledTime; last != nil && last.After(from) && !last.After(t.in.Now) {
+	if last := c.lastRotation().ScheduledTime; last != nil && last.After(from) && !last.After(t.Now) {
 		from = last.Time
 	}
 	due := from.Add(r.Every.Duration)
@@ -42,12 +41,12 @@ func (c *credential) rotationTime() time.Time {
 	if window.Duration != nil {
 		windowLength = window.Duration.Duration
 	}
-	start, _ := time.Parse("15:04", window.Start) // validate has checked it.
+	start, _ := time.Parse("15:04", window.Start) // validateWindow has checked it.
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(t.Subject.UID)) // It returns no error.
 	offset := time.Duration(h.Sum64() % uint64(windowLength-slotLength)).Truncate(time.Second)
 
-	earliest := t.in.Now.UTC()
+	earliest := t.Now.UTC()
 	if due.After(earliest) {
 		earliest = due.UTC()
 	}
@@ -55,7 +54,7 @@ func (c *credential) rotationTime() time.Time {
 	for day := earliest.AddDate(0, 0, -1); ; day = day.AddDate(0, 0, 1) {
 		opens := time.Date(day.Year(), day.Month(), day.Day(), start.Hour(), start.Minute(), 0, 0, time.UTC)
 		slot := opens.Add(offset)
-		ended := !t.in.Now.Before(slot.Add(slotLength))
+		ended := !t.Now.Before(slot.Add(slotLength))
 		dayAllowed := len(window.Days) == 0 || slices.Contains(window.Days, opens.Weekday().String())
 		if !slot.Before(due) && !ended && dayAllowed {
 			return slot
@@ -71,12 +70,8 @@ func (c *credential) createdTime() time.Time {
 	case kv.RotatedTime != nil:
 		return kv.RotatedTime.Time
 	}
-	return composite.Time(c.BaoSecret.Metadata.CreationTimestamp)
+	return c.BaoSecret.Metadata.CreationTimestamp.Time
 }
-
-// requiredInstance is the requirement for the ClusterProviderConfig of the PostgreSQL server. The
-// function reads it only before an automatic rotation.
-const requiredInstance = "instance"
 
 // maxHeartbeatAge is the age of the last heartbeat at which the provider counts as stopped. The
 // provider writes a heartbeat each minute, and waits for two minutes after a start.
@@ -88,36 +83,30 @@ const maxRefreshAge = 2 * time.Hour
 
 // automaticRotationWaitMessage says why an automatic rotation cannot start now. It is empty if
 // everything that the rotation needs works. Rotations of other Tenants do not count: a user could
-// stop them all with one that fails. For the last check, it adds the requirement requiredInstance.
+// stop them all with one that fails.
 func (c *credential) automaticRotationWaitMessage(roleReady bool) string {
 	t := c.tenant
 	if !roleReady || !c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced) || !c.Synced() {
 		return messageRotationWaits
 	}
-	if t.in.Now.Sub(composite.Time(c.ExternalSecret.Status.RefreshTime)) > maxRefreshAge {
+	if t.Now.Sub(composite.Time(c.ExternalSecret.Status.RefreshTime)) > maxRefreshAge {
 		return fmt.Sprintf("The automatic rotation waits until External Secrets refreshes ExternalSecret %q.", c.ExternalSecret.Metadata.Name)
 	}
-	name := t.spec.InstanceRef.Name
-	t.requirements = map[string]*fnv1.ResourceSelector{requiredInstance: {
-		ApiVersion: postgresqlv1alpha1.SchemeGroupVersion.String(), Kind: composite.ClusterProviderConfig,
-		Match: &fnv1.ResourceSelector_MatchName{MatchName: name},
-	}}
 	if !t.hasRecentHeartbeat() {
-		return fmt.Sprintf("The automatic rotation waits until the status of ClusterProviderConfig %q has a new heartbeat.", name)
+		return fmt.Sprintf("The automatic rotation waits until the status of ClusterProviderConfig %q has a new heartbeat.", t.spec.InstanceRef.Name)
 	}
 	return ""
 }
 
-// hasRecentHeartbeat checks the heartbeat: a timestamp that the running provider reports in the
-// status of its config. A stopped provider would start the rotation later, outside the window. The
-// heartbeat also reveals a wrong clock.
+// hasRecentHeartbeat requires the ClusterProviderConfig of the PostgreSQL server, and checks its
+// heartbeat: a timestamp that the running provider reports in the status. A stopped provider would
+// start the rotation later, outside the window. The heartbeat also reveals a wrong clock.
 func (t *tenant) hasRecentHeartbeat() bool {
-	config := struct {
-		Status postgresqlv1alpha1.ProviderConfigStatus `json:"status"`
-	}{}
-	items := t.in.Required[requiredInstance]
-	if len(items) == 0 || composite.Decode(composite.Pick(items[0], "status"), &config) != nil {
+	selector := composite.ByName(postgresqlv1alpha1.SchemeGroupVersion.WithKind(composite.ClusterProviderConfig), "", t.spec.InstanceRef.Name)
+	configs, _ := composite.Require[struct{}, postgresqlv1alpha1.ProviderConfigStatus](t.Builder, "instance", selector)
+	if len(configs) == 0 {
 		return false
 	}
-	return config.Status.Heartbeat != nil && t.in.Now.Sub(config.Status.Heartbeat.Last.Time) <= maxHeartbeatAge
+	heartbeat := configs[0].Status.Heartbeat
+	return heartbeat != nil && t.Now.Sub(heartbeat.Last.Time) <= maxHeartbeatAge
 }

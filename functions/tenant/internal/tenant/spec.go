@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
 
@@ -28,20 +27,6 @@ const (
 )
 
 var weekdays = []string{"Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"}
-
-// specOf returns the spec of a Tenant with defaults.
-func specOf(xr *structpb.Struct, subject composite.Subject) (v1alpha1.TenantSpec, error) {
-	own := composite.OwnSpec(xr)
-	if own == nil {
-		return v1alpha1.TenantSpec{}, errors.New("spec: required, and must be an object")
-	}
-	var spec v1alpha1.TenantSpec
-	if err := composite.DecodeStrict(own, &spec); err != nil {
-		return spec, fmt.Errorf("spec.%w", err)
-	}
-	setDefaults(&spec, subject)
-	return spec, validate(spec)
-}
 
 func setDefaults(spec *v1alpha1.TenantSpec, subject composite.Subject) {
 	spec.Database = cmp.Or(spec.Database, ptr.To(dbname.Default(subject.Namespace, subject.Name)))

@@ -1,12 +1,10 @@
 package tenant
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
@@ -16,8 +14,8 @@ import (
 
 // report returns the composed resources with the status and the conditions of the Tenant. The
 // argument is the condition LoginsReady.
-func (t *tenant) report(logins composite.Condition) (*composite.Composition, error) {
-	xr, conditions := t.in.Composite, t.conditions()
+func (t *tenant) report(logins composite.Condition) *composite.Composition {
+	xr, conditions := t.Composite, t.conditions()
 	cause := t.cause(conditions)
 	status := t.status(t.phase(cause))
 	// Crossplane never removes a condition, so it must stay correct after the last login is removed.
@@ -34,27 +32,27 @@ func (t *tenant) report(logins composite.Condition) (*composite.Composition, err
 		Conditions:   append(conditions, composite.Availability(ready, cause)),
 		Ready:        ready,
 		InProgress:   !ready && t.awaitsFirstLogin() && !slices.ContainsFunc(conditions, failed),
-		Requirements: t.requirements,
+		Requirements: t.Requirements,
 	}
 	for _, p := range status.PreviousLogins() {
 		if p.Overdue {
 			out.Warnings = append(out.Warnings, composite.Warning{Reason: "PreviousLoginInUse", Message: p.Summary()})
 		}
 	}
-	if out.IsCreating(t.in) { // A new Tenant that has been InProgress since its first call.
-		return out, t.setCreationStatus(out, status)
+	if out.IsCreating(t.Input) { // A new Tenant that has been InProgress since its first call.
+		t.setCreationStatus(out, status)
+	} else {
+		t.setFullStatus(out, status)
 	}
-	return out, t.setFullStatus(out, status)
+	return out
 }
 
 // setFullStatus sets out.Status. Crossplane writes the status first and the conditions in a second
 // update, so a client could read a new status with old conditions. To prevent that, the previous
 // status stays until the new conditions are written, and the next call returns the new one.
-func (t *tenant) setFullStatus(out *composite.Composition, status *v1alpha1.TenantStatus) (err error) {
-	xr := t.in.Composite
-	if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(status); err != nil {
-		return fmt.Errorf("cannot render status: %w", err)
-	}
+func (t *tenant) setFullStatus(out *composite.Composition, status *v1alpha1.TenantStatus) {
+	xr := t.Composite
+	out.Status = t.Encode(status).AsMap()
 	// The value 0 means that the status is outdated. Set it in the map, because the struct omits 0.
 	out.Status["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, out.Ready)
 	// Clients that wait for Ready read the status next, so it must not be held back then.
@@ -67,21 +65,17 @@ func (t *tenant) setFullStatus(out *composite.Composition, status *v1alpha1.Tena
 	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
 		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
 	}
-	return nil
 }
 
 // setCreationStatus sets a short out.Status and constant conditions, because each update of a new
 // Tenant causes another reconcile. Only the phase changes, when the ExternalSecret is composed.
-func (t *tenant) setCreationStatus(out *composite.Composition, s *v1alpha1.TenantStatus) (err error) {
+func (t *tenant) setCreationStatus(out *composite.Composition, s *v1alpha1.TenantStatus) {
 	short := &v1alpha1.TenantStatus{Phase: v1alpha1.PhasePlanned, Database: s.Database, Owner: s.Owner, SecretRef: s.SecretRef, DeletionPolicy: s.DeletionPolicy}
 	if _, composed := t.Resources[delivery.ResourceExternalSecret]; composed {
 		short.Phase = v1alpha1.PhaseExternalSecretCreated // Crossplane creates it before it writes the status.
 	}
-	if out.Status, err = runtime.DefaultUnstructuredConverter.ToUnstructured(short); err != nil {
-		return fmt.Errorf("cannot render status: %w", err)
-	}
-	out.ReportCreation(t.in.Composite) // Replaces the conditions.
-	return nil
+	out.Status = t.Encode(short).AsMap()
+	out.ReportCreation(t.Composite) // Replaces the conditions.
 }
 
 // awaitsFirstLogin reports whether the Tenant has a Secret that was never delivered and verified.

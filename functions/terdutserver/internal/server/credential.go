@@ -1,7 +1,6 @@
 package server
 
 import (
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,71 +44,55 @@ type credential struct {
 func (c credential) missing() bool { return c.checked && c.exists.Status == corev1.ConditionFalse }
 
 // composeCredential composes the SecretCheck of the database's Secret.
-func (s *server) composeCredential() error {
-	o := s.observed[resourceCredential] // It is nil if the SecretCheck does not exist yet.
-	ref := s.password()
-	if ref == nil && o != nil && !s.database.ready {
+func (s *server) composeCredential() {
+	check, ref := s.secretCheck, s.password()
+	if p := check.Spec.ForProvider; ref == nil && !s.database.ready && len(p.RequiredKeys) > 0 {
 		// The name of the Secret is unknown until the database is ready again. Take it from the
 		// existing SecretCheck, which Crossplane would otherwise delete.
-		check := &composite.Object[secretsv1alpha1.SecretCheckSpec, struct{}]{}
-		if err := composite.Decode(composite.Pick(o.manifest, "spec"), check); err != nil {
-			return fmt.Errorf("observed resource %q: %w", resourceCredential, err)
-		}
-		if p := check.Spec.ForProvider; len(p.RequiredKeys) > 0 {
-			ref = &commonv1alpha1.LocalSecretKeySelector{Name: p.SecretRef.Name, Key: p.RequiredKeys[0].Name}
-		}
+		ref = &commonv1alpha1.LocalSecretKeySelector{Name: p.SecretRef.Name, Key: p.RequiredKeys[0].Name}
 	}
 	if ref == nil {
-		return nil
+		return
+	}
+	if check.Exists || (s.database.ready && s.namesFree) {
+		check.ComposeWithHash(map[string]any{"forProvider": map[string]any{
+			"secretRef": map[string]any{"name": ref.Name}, "requiredKeys": []any{map[string]any{"name": ref.Key, "nonEmpty": false}},
+		}})
+		check.SetReady(true) // Whatever its result is: credentialCondition reports that.
 	}
 	s.credential.secret = ref.Name
-	// The SecretCheck always counts as ready: credentialCondition reports its result.
-	s.compose(resourceCredential, desired{
-		name: s.generatedName(resourceCredential, s.subject.Name),
-		spec: map[string]any{"forProvider": map[string]any{
-			"secretRef": map[string]any{"name": ref.Name}, "requiredKeys": []any{map[string]any{"name": ref.Key, "nonEmpty": false}},
-		}},
-	}, s.database.ready && s.namesFree(), alwaysReady)
-	if o == nil || !s.applied[resourceCredential] {
-		return nil // Only an existing SecretCheck with the desired spec has a result for this Secret.
-	}
-	s.credential.exists, s.credential.checked = o.conditions().Get(secretsv1alpha1.TypeSecretExists)
-	seen := o.Status.AtProvider.ObservedSecret
+	s.credential.exists, s.credential.checked = check.Current().Get(secretsv1alpha1.TypeSecretExists)
+	seen := check.Status.AtProvider.ObservedSecret
 	if seen != nil && seen.Name == ref.Name && s.credential.exists.Status == corev1.ConditionTrue {
 		s.credential.version = seen.UID + "/" + seen.ResourceVersion
 		if seen.DataChangedTime != nil {
 			s.credential.changedAt = seen.DataChangedTime.Time
 		}
 	}
-	return nil
 }
 
-// password returns the Secret key that replicas read the database password from, or nil. The spec
-// overrides s.connection, which is from the database or, while that is not ready, the Deployment.
+// password returns the Secret key that replicas read the database password from, or nil.
 func (s *server) password() *commonv1alpha1.LocalSecretKeySelector {
-	for _, v := range s.spec.Env {
-		if v.Name == envPassword {
-			if v.ValueFrom == nil {
-				return nil
-			}
+	for _, v := range s.env() {
+		if v.Name == envPassword && v.ValueFrom != nil {
 			return v.ValueFrom.SecretKeyRef
 		}
 	}
-	return s.connection.password
+	return nil
 }
 
 // restartAnnotations returns the annotations of the Pod template. They change when the replicas
 // have an outdated credential and the new credential works.
 func (s *server) restartAnnotations() map[string]any {
 	d := s.deployment
-	if d == nil {
+	if !d.Exists {
 		return nil // New replicas read the current Secret.
 	}
 	restart := d.Spec.Template.Annotations[annotationRestart]
 	c := s.credential
 	// A Tenant reports the version of its Secret that has logged in. Other databases report none.
 	works := s.database.ready && (s.database.verifiedSecret == "" || s.database.verifiedSecret == c.version)
-	if c.changedSince(d) && works && s.in.Now.Sub(c.changedAt) >= restartDelay {
+	if c.changedSince(d) && works && s.Now.Sub(c.changedAt) >= restartDelay {
 		restart = c.changedAt.UTC().Format(time.RFC3339)
 	}
 	if restart == "" {
@@ -121,7 +104,7 @@ func (s *server) restartAnnotations() map[string]any {
 // changedSince reports whether the data of the Secret has changed since the Deployment was created
 // or restarted for an earlier change.
 func (c credential) changedSince(d *deployment) bool {
-	created, restarted := composite.Time(d.Metadata.CreationTimestamp), composite.Time(d.Spec.Template.Annotations[annotationRestart])
+	created, restarted := d.Metadata.CreationTimestamp.Time, composite.Time(d.Spec.Template.Annotations[annotationRestart])
 	return c.changedAt.After(created) && c.changedAt.After(restarted)
 }
 
@@ -135,7 +118,7 @@ func (s *server) credentialCondition() composite.Condition {
 	noSecret := c.secret == ""
 	unreadable := c.version == ""
 	switch {
-	case noSecret && s.removed(resourceCredential): // Crossplane still has to delete the SecretCheck.
+	case noSecret && s.secretCheck.Exists: // Crossplane still has to delete the SecretCheck.
 		return composite.Waiting(ct, messageRemoving)
 	case noSecret && s.database.ready:
 		return composite.Condition{
@@ -147,7 +130,7 @@ func (s *server) credentialCondition() composite.Condition {
 		return composite.False(ct, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
 	case unreadable:
 		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: string(c.exists.Reason), Message: c.exists.Message}
-	case !s.applied[resourceDeployment] || !s.deployment.rolledOut() || c.changedSince(s.deployment):
+	case !s.deployment.UpToDate || !rolledOut(s.deployment) || c.changedSince(s.deployment):
 		return composite.Waiting(ct, messageCredential)
 	}
 	return composite.Available(ct)

@@ -12,9 +12,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
@@ -50,23 +53,20 @@ type database struct {
 	// verifiedSecret is the version of the Secret that last logged in successfully, if a Tenant
 	// verifies this.
 	verifiedSecret string
-	// tenant is set once the Tenant of the spec is Ready. Then the function requests its PGDatabase.
-	tenant *tenant
 }
 
-// resolveDatabase finds the database of the spec.
-func (s *server) resolveDatabase() (err error) {
+// findDatabase returns the database of the spec.
+func (s *server) findDatabase() database {
 	switch d := s.spec.Database; {
 	case d.TenantRef != nil:
-		s.database, err = s.tenantDatabase(d.TenantRef.Name)
+		return s.tenantDatabase(d.TenantRef.Name)
 	case d.PostgresClusterRef != nil:
-		s.database, err = s.clusterDatabase(*d.PostgresClusterRef)
+		return s.clusterDatabase(*d.PostgresClusterRef)
 	case d.DSN != nil:
-		s.database = databaseReady(connection{dsn: *d.DSN, password: d.PasswordSecretRef})
-	default:
-		err = errors.New("composite: spec.database: set exactly one of dsn, postgresClusterRef and tenantRef")
+		return databaseReady(connection{dsn: *d.DSN, password: d.PasswordSecretRef})
 	}
-	return err
+	s.Fail(errors.New("composite: spec.database: set exactly one of dsn, postgresClusterRef and tenantRef"))
+	return database{}
 }
 
 func databaseReady(c connection) database {
@@ -92,15 +92,15 @@ func dsn(user, host string, port int32, database string, sslMode postgresqlv1alp
 	return u.String()
 }
 
-// resolveConnection finds the database connection for the replicas. While the spec's database is
-// not ready, it reads their current connection from the Deployment. If the Deployment has none, it
-// returns an error, because the replicas would otherwise restart without a database.
-func (s *server) resolveConnection() error {
-	s.connection = s.database.connection
+// replicaConnection returns the database connection for the replicas. While the spec's database is
+// not ready, it reads their current connection from the Deployment. If the Deployment has none, the
+// function fails, because the replicas would otherwise restart without a database.
+func (s *server) replicaConnection() connection {
 	d := s.deployment
-	if s.database.ready || d == nil {
-		return nil
+	if s.database.ready || !d.Exists {
+		return s.database.connection
 	}
+	var c connection
 	for _, container := range d.Spec.Template.Spec.Containers {
 		if container.Name != containerName {
 			continue
@@ -109,25 +109,24 @@ func (s *server) resolveConnection() error {
 			ref := ptr.Deref(e.ValueFrom, corev1.EnvVarSource{}).SecretKeyRef
 			switch {
 			case e.Name == envDSN:
-				s.connection.dsn = e.Value
+				c.dsn = e.Value
 			case e.Name == envPassword && ref != nil:
-				s.connection.password = &commonv1alpha1.LocalSecretKeySelector{Name: ref.Name, Key: ref.Key}
+				c.password = &commonv1alpha1.LocalSecretKeySelector{Name: ref.Name, Key: ref.Key}
 			case e.Name == envUser && ref != nil:
-				s.connection.username = &commonv1alpha1.LocalSecretKeySelector{Name: ref.Name, Key: ref.Key}
+				c.username = &commonv1alpha1.LocalSecretKeySelector{Name: ref.Name, Key: ref.Key}
 			}
 		}
 	}
 	for _, v := range d.Spec.Template.Spec.Volumes {
 		if v.Name == volumeDatabase && v.Secret != nil {
-			s.connection.caSecret = v.Secret.SecretName
+			c.caSecret = v.Secret.SecretName
 		}
 	}
 	ownDSN := slices.ContainsFunc(s.spec.Env, func(v v1alpha1.ServerEnvVar) bool { return v.Name == envDSN })
-	if s.connection.dsn == "" && !ownDSN {
-		return fmt.Errorf("observed resource %q: container %q has no value for %s, and the database of the spec is not ready",
-			resourceDeployment, containerName, envDSN)
+	if c.dsn == "" && !ownDSN {
+		s.Fail(fmt.Errorf(`observed resource "deployment": container %q has no value for %s, and the database of the spec is not ready`, containerName, envDSN))
 	}
-	return nil
+	return c
 }
 
 // clusterVersions are the API versions of the supported PostgreSQL clusters by kind.
@@ -136,8 +135,8 @@ var clusterVersions = map[string]string{
 	v1alpha1.ClusterKindCloudNativePG: "postgresql.cnpg.io/v1",
 }
 
-// A cluster has the fields that the function reads from a PostgreSQL cluster of either operator.
-type cluster = composite.Object[struct {
+// A clusterSpec has the fields that the function reads from a PostgreSQL cluster of either operator.
+type clusterSpec struct {
 	// Databases of a Zalando cluster with their owners.
 	Databases map[string]string `json:"databases"`
 	// Bootstrap of a CloudNativePG cluster.
@@ -145,11 +144,14 @@ type cluster = composite.Object[struct {
 		InitDB   *cnpgDatabase `json:"initdb"`
 		Recovery *cnpgDatabase `json:"recovery"`
 	} `json:"bootstrap"`
-}, struct {
+}
+
+// A clusterStatus has the conditions of CloudNativePG, or the state of Zalando.
+type clusterStatus struct {
 	xpv2.ConditionedStatus `json:",inline"`
 
 	PostgresClusterStatus string `json:"PostgresClusterStatus"`
-}]
+}
 
 // A cnpgDatabase is the database that CloudNativePG creates with a cluster.
 type cnpgDatabase struct {
@@ -162,16 +164,16 @@ type cnpgDatabase struct {
 
 // clusterDatabase returns a database of a PostgreSQL cluster. Unset fields of the reference follow
 // the conventions of the operator.
-func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) (database, error) {
-	c, fetched, err := required[cluster](s, requiredCluster)
+func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) database {
+	selector := composite.ByName(schema.FromAPIVersionAndKind(clusterVersions[ref.Kind], ref.Kind), s.Subject.Namespace, ref.Name)
+	found, fetched := composite.Require[clusterSpec, clusterStatus](s.Builder, "database-cluster", selector)
 	switch {
-	case err != nil:
-		return database{}, err
 	case !fetched:
-		return databaseWaits("Waiting for the status of %s %q.", ref.Kind, ref.Name), nil
-	case c == nil:
-		return databaseFailed(v1alpha1.ReasonNotFound, "%s %q does not exist in this namespace.", ref.Kind, ref.Name), nil
+		return databaseWaits("Waiting for the status of %s %q.", ref.Kind, ref.Name)
+	case len(found) == 0:
+		return databaseFailed(v1alpha1.ReasonNotFound, "%s %q does not exist in this namespace.", ref.Kind, ref.Name)
 	}
+	c := found[0]
 	name, user := ptr.Deref(ref.Database, ""), ptr.Deref(ref.User, "")
 	var host, secret string
 	var ready bool
@@ -196,96 +198,78 @@ func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) (databas
 	switch {
 	case name == "" || user == "":
 		return databaseFailed(v1alpha1.ReasonAmbiguous,
-			"%s %q does not have exactly one database. Set spec.database.postgresClusterRef.database and user.", ref.Kind, ref.Name), nil
+			"%s %q does not have exactly one database. Set spec.database.postgresClusterRef.database and user.", ref.Kind, ref.Name)
 	case !ready:
-		return databaseWaits("%s %q is not ready. See its status.", ref.Kind, ref.Name), nil
+		return databaseWaits("%s %q is not ready. See its status.", ref.Kind, ref.Name)
 	}
 	return databaseReady(connection{
 		// Neither operator has certificates that the server can verify.
-		dsn:      dsn(user, ptr.Deref(ref.Host, host+"."+s.subject.Namespace+".svc"), 5432, name, postgresqlv1alpha1.SSLRequire),
+		dsn:      dsn(user, ptr.Deref(ref.Host, host+"."+s.Subject.Namespace+".svc"), 5432, name, postgresqlv1alpha1.SSLRequire),
 		password: cmp.Or(ref.PasswordSecretRef, &commonv1alpha1.LocalSecretKeySelector{Name: secret, Key: keyPassword}),
-	}), nil
+	})
 }
 
-// A tenant has the fields that the function reads from a Tenant.
-type tenant composite.Object[struct {
+// A tenantSpec has the field that the function reads from the spec of a Tenant.
+type tenantSpec struct {
 	// ResourceRef is set if the Tenant is a claim. It names its composite.
-	ResourceRef *struct {
-		Kind string `json:"kind"`
-		Name string `json:"name"`
-	} `json:"resourceRef"`
-}, struct {
+	ResourceRef *corev1.ObjectReference `json:"resourceRef"`
+}
+
+type tenantStatus struct {
 	xpv2.ConditionedStatus `json:",inline"`
 	v1alpha1.TenantStatus  `json:",inline"`
-}]
-
-// composite returns the name of the composite that composes the Tenant's resources.
-func (t *tenant) composite() string {
-	if r := t.Spec.ResourceRef; r != nil {
-		return r.Name
-	}
-	return t.Metadata.Name
 }
 
-// composes reports whether the Tenant's composite controls an object.
-func (t *tenant) composes(m composite.Meta) bool {
-	if r := t.Spec.ResourceRef; r != nil {
-		return slices.ContainsFunc(m.OwnerReferences, func(o composite.OwnerReference) bool { return o.Controller && o.Kind == r.Kind && o.Name == r.Name })
-	}
-	return m.ControlledBy(t.Metadata.UID)
-}
-
-// ready reports whether the Tenant is Ready for its current spec, and is not being deleted.
-func (t *tenant) ready() bool {
-	current := t.Status.ObservedGeneration == t.Metadata.Generation
-	return t.Metadata.DeletionTimestamp == "" && current && t.Status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
-}
-
-// tenantDatabase returns the database of a Tenant.
-func (s *server) tenantDatabase(name string) (database, error) {
-	t, fetched, err := required[tenant](s, requiredTenant)
+// tenantDatabase returns the database of a Tenant that is Ready for its current spec.
+func (s *server) tenantDatabase(name string) database {
+	selector := composite.ByName(v1alpha1.TenantGroupVersionKind, s.Subject.Namespace, name)
+	found, fetched := composite.Require[tenantSpec, tenantStatus](s.Builder, "database-tenant", selector)
 	switch {
-	case err != nil:
-		return database{}, err
 	case !fetched:
-		return databaseWaits("Waiting for the status of Tenant %q.", name), nil
-	case t == nil:
-		return databaseFailed(v1alpha1.ReasonNotFound, "Tenant %q does not exist in this namespace.", name), nil
+		return databaseWaits("Waiting for the status of Tenant %q.", name)
+	case len(found) == 0:
+		return databaseFailed(v1alpha1.ReasonNotFound, "Tenant %q does not exist in this namespace.", name)
 	}
-	st := t.Status
-	if !t.ready() || st.Host == "" || st.SecretRef == nil {
-		return databaseWaits("Tenant %q is not Ready. See its conditions.", name), nil
+	tenant, st := found[0], found[0].Status
+	current := st.ObservedGeneration == tenant.Metadata.Generation && tenant.Metadata.DeletionTimestamp == nil
+	if !current || st.GetCondition(xpv2.TypeReady).Status != corev1.ConditionTrue || st.Host == "" || st.SecretRef == nil {
+		return databaseWaits("Tenant %q is not Ready. See its conditions.", name)
 	}
 
-	// Only the PGDatabase has the SSL mode and the CA certificates.
-	var consumer postgresqlv1alpha1.ConsumerObservation
-	var verifiedSecret string
-	for _, i := range s.in.Required[requiredTenantDatabase] {
-		d := &composite.Object[struct{}, postgresqlv1alpha1.PGDatabaseStatus]{}
-		if err := composite.Decode(i, d); err != nil {
-			return database{}, fmt.Errorf("required resource %q: %w", requiredTenantDatabase, err)
-		}
-		// Crossplane selects PGDatabases by a label, which any user can set. So check the owner.
-		if t.composes(d.Metadata) {
-			o := d.Status.AtProvider
-			consumer, verifiedSecret = o.Consumer, o.LoginVerifiedSecret
-		}
+	observed := s.pgDatabaseOf(tenant) // Only the PGDatabase has the SSL mode and the CA certificates.
+	if observed.Consumer.Host == "" {
+		return databaseWaits("Waiting for the connection details of Tenant %q.", name)
 	}
-	if consumer.Host == "" {
-		out := databaseWaits("Waiting for the connection details of Tenant %q.", name)
-		out.tenant = t
-		return out, nil
-	}
-	c := connection{
-		dsn: dsn("", st.Host, st.Port, st.Database, consumer.SSLMode),
+	out := databaseReady(connection{
+		dsn: dsn("", st.Host, st.Port, st.Database, observed.Consumer.SSLMode),
 		// A rotation changes the user name too, so replicas read it from the Secret.
 		username: &commonv1alpha1.LocalSecretKeySelector{Name: st.SecretRef.Name, Key: keyUsername},
 		password: &commonv1alpha1.LocalSecretKeySelector{Name: st.SecretRef.Name, Key: keyPassword},
+	})
+	if observed.Consumer.CABundle != "" {
+		out.connection.caSecret = st.SecretRef.Name
 	}
-	if consumer.CABundle != "" {
-		c.caSecret = st.SecretRef.Name
+	out.verifiedSecret = observed.LoginVerifiedSecret
+	return out
+}
+
+// pgDatabaseOf returns the state of a Tenant's PGDatabase. It is empty until Crossplane has fetched it.
+func (s *server) pgDatabaseOf(tenant composite.Object[tenantSpec, tenantStatus]) postgresqlv1alpha1.PGDatabaseObservation {
+	xrName := tenant.Metadata.Name
+	isComposite := func(o metav1.OwnerReference) bool { return o.UID != "" && o.UID == tenant.Metadata.UID }
+	if ref := tenant.Spec.ResourceRef; ref != nil { // The Tenant is a claim.
+		xrName = ref.Name
+		isComposite = func(o metav1.OwnerReference) bool { return o.Kind == ref.Kind && o.Name == ref.Name }
 	}
-	out := databaseReady(c)
-	out.tenant, out.verifiedSecret = t, verifiedSecret
-	return out, nil
+	gvk := postgresqlv1alpha1.PGDatabaseGroupVersionKind
+	found, _ := composite.Require[struct{}, postgresqlv1alpha1.PGDatabaseStatus](s.Builder, "database-tenant-database", &fnv1.ResourceSelector{
+		ApiVersion: gvk.GroupVersion().String(), Kind: gvk.Kind, Namespace: ptr.To(s.Subject.Namespace),
+		Match: &fnv1.ResourceSelector_MatchLabels{MatchLabels: &fnv1.MatchLabels{Labels: map[string]string{"crossplane.io/composite": xrName}}},
+	})
+	for _, d := range found {
+		if isComposite(d.Controller()) { // Any user can set the label, so check the owner.
+			return d.Status.AtProvider
+		}
+	}
+	return postgresqlv1alpha1.PGDatabaseObservation{}
 }

@@ -3,128 +3,150 @@ package server
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
+	secretsv1alpha1 "github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
 
-// A server composes the resources of a TerdutServer. Three maps have their state by composition
-// resource name: s.observed has those that exist, s.applied those that also have the desired spec,
-// and s.resources the desired ones with their readiness.
+// A server is a TerdutServer with its composed resources, during one call.
 type server struct {
-	*composer
+	*composite.Builder
 
-	spec     v1alpha1.TerdutServerSpec
+	spec v1alpha1.TerdutServerSpec
+
+	secretCheck *composite.Composed[secretsv1alpha1.SecretCheckSpec, secretsv1alpha1.SecretCheckStatus]
+	deployment  *deployment
+	service     *composite.Composed[struct{}, struct{}]
+	route       *composite.Composed[struct{}, routeStatus]
+	bootstrap   *composite.Composed[struct{}, oncallv1alpha1.BootstrapStatus]
+	config      *composite.Composed[struct{}, struct{}]
+	// teams are the TerdutTeams, in the order of the spec.
+	teams []*composite.Composed[struct{}, v1alpha1.TerdutTeamStatus]
+	// namesFree is true if no other objects have the names of the Service, the Bootstrap and the
+	// ProviderConfig. Nothing is created before.
+	namesFree bool
+
 	database database
 	// connection of the replicas to their database.
 	connection connection
 	// credential is the state of the Secret with the database password.
 	credential credential
-	// deployment is nil if it does not exist.
-	deployment *deployment
 }
 
 // composeServer composes an on-call server: its workload, the Bootstrap that creates the provider's
 // account on it, its route and its teams. Each step uses the fields that earlier steps have set.
-func composeServer(c *composer) (*composite.Composition, error) {
-	s := &server{composer: c}
-	var err error
-	if s.spec, err = decodeSpec[v1alpha1.TerdutServerSpec](c.in.Composite); err != nil {
+func composeServer(in composite.Input) (*composite.Composition, error) {
+	s, err := newServer(in)
+	if err != nil {
 		return nil, err
 	}
-	defaultServer(&s.spec, s.subject.Name)
-	s.labels = map[string]any{labelName: appName, labelInstance: s.subject.Name}
-	for _, step := range []func() error{s.readDeployment, s.resolveDatabase, s.resolveConnection, s.composeCredential} {
-		if err := step(); err != nil {
-			return nil, err
-		}
-	}
+	s.database = s.findDatabase()
+	s.connection = s.replicaConnection()
+	s.composeCredential()
 	s.composeWorkload()
 	s.composeAccess()
 	s.composeRoute()
 	s.composeTeams()
+
 	credentialCurrent := s.credentialCondition()
+	conditions := []composite.Condition{s.database.condition, credentialCurrent, s.serverCondition(), s.bootstrapCondition(), s.teamsCondition()}
 	// Only a pending check or restart delays Ready. If the Secret is missing or unreadable, the
 	// condition reports that, but running replicas still work.
 	credentialPending := credentialCurrent.Reason == v1alpha1.ReasonWaiting
-	return &composite.Composition{
-		Status: s.status(),
-		Conditions: []composite.Condition{
-			s.database.condition, credentialCurrent, s.serverCondition(), s.bootstrapCondition(), s.teamsCondition(),
-		},
-		Ready:        s.database.ready && s.ready() && !credentialPending,
-		Requirements: s.requirements(),
-	}, nil
+	ready := cause(conditions).Status == corev1.ConditionTrue && !credentialPending
+	out := report(s.Builder, ready, s.status(), conditions...)
+	return out, s.Err
 }
 
-func (s *server) status() map[string]any {
-	out := map[string]any{"serviceName": s.serviceName(), "endpoint": s.endpoint()}
-	if b := s.observed[resourceBootstrap]; b != nil && b.Status.AtProvider.CredentialsSecretRef != nil {
-		out["credentialsSecretRef"] = map[string]any{"name": b.Status.AtProvider.CredentialsSecretRef.Name}
+// newServer parses a composite resource and its composed resources.
+func newServer(in composite.Input) (*server, error) {
+	var spec v1alpha1.TerdutServerSpec
+	b, err := composite.NewBuilder(in, &spec)
+	if err != nil {
+		return nil, err
 	}
-	var teams []any
-	for _, t := range s.spec.Teams {
-		team := map[string]any{"name": t.Name, "ready": s.resources[prefixTerdutTeam+t.Name].Ready}
-		if o := s.observed[prefixTerdutTeam+t.Name]; o != nil && o.Status.TeamID > 0 {
-			team["id"] = o.Status.TeamID
-		}
-		teams = append(teams, team)
+	name := b.Subject.Name
+	defaultServer(&spec, name)
+	b.Labels = map[string]string{labelName: appName, labelInstance: name}
+	s := &server{
+		Builder: b,
+		spec:    spec,
+		secretCheck: composite.Get[secretsv1alpha1.SecretCheckSpec, secretsv1alpha1.SecretCheckStatus](b, "database-credential",
+			secretsv1alpha1.SecretCheckGroupVersionKind),
+		deployment: composite.Get[appsv1.DeploymentSpec, appsv1.DeploymentStatus](b, "deployment", appsv1.SchemeGroupVersion.WithKind("Deployment")),
+		service:    composite.Get[struct{}, struct{}](b, "service", corev1.SchemeGroupVersion.WithKind("Service")),
+		route:      composite.Get[struct{}, routeStatus](b, "route", gatewayAPI.WithKind("HTTPRoute")),
+		bootstrap:  composite.Get[struct{}, oncallv1alpha1.BootstrapStatus](b, "bootstrap", oncallv1alpha1.BootstrapGroupVersionKind),
+		config:     composite.Get[struct{}, struct{}](b, "provider-config", oncallv1alpha1.SchemeGroupVersion.WithKind("ProviderConfig")),
 	}
-	if len(teams) > 0 {
-		out["teams"] = teams
+	// These names have no hash, because other objects refer to them.
+	serviceFree := s.service.SetFixedName(names.Service(name))
+	bootstrapFree := s.bootstrap.SetFixedName(name)
+	configFree := s.config.SetFixedName(name)
+	s.namesFree = serviceFree && bootstrapFree && configFree
+	return s, nil
+}
+
+func (s *server) status() v1alpha1.TerdutServerStatus {
+	out := v1alpha1.TerdutServerStatus{
+		ServiceName: s.service.Name, Endpoint: s.endpoint(), CredentialsSecretRef: s.bootstrap.Status.AtProvider.CredentialsSecretRef,
+	}
+	for i, team := range s.teams {
+		out.Teams = append(out.Teams, v1alpha1.ServerTeamStatus{Name: s.spec.Teams[i].Name, ID: team.Status.TeamID, Ready: team.Ready()})
 	}
 	return out
 }
 
-func (s *server) serviceName() string { return names.Service(s.subject.Name) }
-
 // endpoint returns the URL of the server inside the cluster.
 func (s *server) endpoint() string {
-	return fmt.Sprintf("http://%s.%s.svc:%d", s.serviceName(), s.subject.Namespace, *s.spec.Networking.ServicePort)
+	return fmt.Sprintf("http://%s.%s.svc:%d", s.service.Name, s.Subject.Namespace, *s.spec.Networking.ServicePort)
 }
 
 // serverReady reports whether the server answers at its endpoint. The route does not matter.
-func (s *server) serverReady() bool {
-	return s.resources[resourceDeployment].Ready && s.resources[resourceService].Ready
-}
+func (s *server) serverReady() bool { return s.deployment.Ready() && s.service.Ready() }
 
-const messageRemoving = "Resources that were removed from the spec are being deleted."
+const (
+	messageRemoving    = "Resources that were removed from the spec are being deleted."
+	messageNameTaken   = "%s belongs to another owner: create the TerdutServer again with another name."
+	messageNoBootstrap = "The provider creates its account when the server answers."
+)
 
 // serverCondition is True when the server answers at its endpoint and through its Gateway.
 func (s *server) serverCondition() composite.Condition {
 	const ct = v1alpha1.TypeServerReady
-	if c := s.conflict(ct, resourceService); c != nil {
-		return *c
-	}
-	d := s.deployment
-	switch {
-	case d == nil && s.credential.missing():
+	switch d := s.deployment; {
+	case s.service.NameTaken:
+		return composite.False(ct, v1alpha1.ReasonConflict, messageNameTaken, s.service)
+	case !d.Exists && s.credential.missing():
 		return composite.False(ct, v1alpha1.ReasonNotFound, "The server starts when Secret %q with the password of its database exists.", s.credential.secret)
-	case d == nil:
+	case !d.Exists:
 		return composite.Waiting(ct, "The server starts when its database is ready.")
 	case !s.serverReady():
-		if reason := d.failureReason(); reason != "" && s.applied[resourceDeployment] && s.applied[resourceService] {
-			return composite.False(ct, reason, "Deployment %q failed. See its conditions and its Pods.", d.Metadata.Name)
+		if reason := failureReason(d); reason != "" && d.UpToDate && s.service.UpToDate {
+			return composite.False(ct, reason, "%s failed. See its conditions and its Pods.", d)
 		}
-		return composite.Waiting(ct, "Waiting until all replicas of Deployment %q run the current template and are available.", d.Metadata.Name)
-	case s.removed(resourceRoute):
-		return composite.Waiting(ct, messageRemoving)
-	case s.spec.Networking.GatewayListener == "" || s.resources[resourceRoute].Ready:
-		return composite.Available(ct)
-	case s.observed[resourceRoute] == nil && !s.resources[resourceBootstrap].Ready:
-		return composite.Waiting(ct, "The route is created when the server is bootstrapped.")
+		return composite.Waiting(ct, "Waiting until all replicas of %s run the current template and are available.", d)
 	}
-	if r := s.observed[resourceRoute]; s.applied[resourceRoute] {
-		if _, reason := routeStatus(r); reason != "" {
-			return composite.False(ct, v1alpha1.ReasonRouteRejected, "The Gateway does not accept HTTPRoute %q: %s. See its status.", r.Metadata.Name, reason)
-		}
+
+	wantsRoute := s.spec.Networking.GatewayListener != ""
+	_, rejection := s.routeAccepted()
+	switch {
+	case !wantsRoute && s.route.Exists:
+		return composite.Waiting(ct, messageRemoving)
+	case !wantsRoute || s.route.Ready():
+		return composite.Available(ct)
+	case !s.route.Exists && !s.bootstrap.Ready():
+		return composite.Waiting(ct, "The route is created when the server is bootstrapped.")
+	case s.route.UpToDate && rejection != "":
+		return composite.False(ct, v1alpha1.ReasonRouteRejected, "The Gateway does not accept %s: %s. See its status.", s.route, rejection)
 	}
 	return composite.Waiting(ct, "Waiting until the Gateway accepts the route.")
 }
@@ -132,74 +154,62 @@ func (s *server) serverCondition() composite.Condition {
 // composeAccess composes the provider's account on the server, and the ProviderConfig that refers
 // to it.
 func (s *server) composeAccess() {
-	canCreate := s.serverReady() && s.namesFree()
-	name := s.fixedNames()
-	bootstrap := oncallv1alpha1.BootstrapParameters{
-		Endpoint: s.endpoint(), AdminUsername: s.spec.Admin.Username, AdminEmail: s.spec.Admin.Email, AdminKeySecretRef: s.spec.Admin.KeySecretRef,
-		DeletionPolicy: s.spec.DeletionPolicy, KeyRotation: s.spec.KeyRotation,
+	canCreate := s.serverReady() && s.namesFree
+	if s.bootstrap.Exists || canCreate {
+		s.bootstrap.ComposeWithHash(map[string]any{"forProvider": oncallv1alpha1.BootstrapParameters{
+			Endpoint: s.endpoint(), AdminUsername: s.spec.Admin.Username, AdminEmail: s.spec.Admin.Email, AdminKeySecretRef: s.spec.Admin.KeySecretRef,
+			DeletionPolicy: s.spec.DeletionPolicy, KeyRotation: s.spec.KeyRotation,
+		}})
 	}
-	s.compose(resourceBootstrap, desired{name: name[resourceBootstrap], spec: map[string]any{"forProvider": bootstrap}}, canCreate, (*object).isReady)
-
-	config := oncallv1alpha1.ProviderConfigSpec{BootstrapRef: &oncallv1alpha1.BootstrapReference{Name: name[resourceBootstrap]}, AllowedTeams: s.spec.AllowedTeams}
-	isHealthy := func(o *object) bool { return o.conditions().AreTrue(oncallv1alpha1.TypeHealthy) }
-	s.compose(resourceConfig, desired{name: name[resourceConfig], spec: config}, canCreate, isHealthy)
+	if s.config.Exists || canCreate {
+		s.config.ComposeWithHash(oncallv1alpha1.ProviderConfigSpec{
+			BootstrapRef: &oncallv1alpha1.BootstrapReference{Name: s.bootstrap.Name}, AllowedTeams: s.spec.AllowedTeams,
+		})
+		s.config.SetReady(s.config.Conditions.AreTrue(oncallv1alpha1.TypeHealthy))
+	}
 }
-
-const messageNoBootstrap = "The provider creates its account when the server answers."
 
 // bootstrapCondition is True when the provider has its account and the ProviderConfig is healthy.
 func (s *server) bootstrapCondition() composite.Condition {
 	const ct = v1alpha1.TypeBootstrapped
-	if c := s.conflict(ct, resourceBootstrap, resourceConfig); c != nil {
-		return *c
-	}
-	account := s.accountCondition(ct)
-	onlyConfigPending := account.Status == corev1.ConditionTrue && !s.resources[resourceConfig].Ready
-	if !onlyConfigPending {
+	account := s.bootstrap.Condition(ct, oncallv1alpha1.TypeBootstrapped, xpv2.TypeReady, xpv2.TypeSynced)
+	healthy, healthKnown := s.config.Current().Get(oncallv1alpha1.TypeHealthy)
+	switch {
+	case s.bootstrap.NameTaken:
+		return composite.False(ct, v1alpha1.ReasonConflict, messageNameTaken, s.bootstrap)
+	case s.config.NameTaken:
+		return composite.False(ct, v1alpha1.ReasonConflict, messageNameTaken, s.config)
+	case s.bootstrap.Conditions.None() || account.Reason == string(xpv2.ReasonCreating):
+		return composite.Waiting(ct, messageNoBootstrap)
+	case !s.bootstrap.UpToDate:
+		return composite.Waiting(ct, "%s does not have the desired spec yet.", s.bootstrap)
+	case account.Status != corev1.ConditionTrue || s.config.Ready():
 		return account
-	}
-	if s.applied[resourceConfig] {
-		healthy, ok := s.observed[resourceConfig].conditions().Get(oncallv1alpha1.TypeHealthy)
-		if ok && healthy.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, healthy.Reason) {
-			return composite.Condition{Type: ct, Status: healthy.Status, Reason: string(healthy.Reason), Message: healthy.Message}
-		}
+	case healthKnown && !slices.Contains(transientReasons, healthy.Reason):
+		return composite.Condition{Type: ct, Status: healthy.Status, Reason: string(healthy.Reason), Message: healthy.Message}
 	}
 	// The ProviderConfig is about to become healthy. Keep the previous message for this short wait.
 	return composite.Waiting(ct, messageNoBootstrap)
 }
 
-// accountCondition is True when the Bootstrap has created the provider's account.
-func (s *server) accountCondition(ct string) composite.Condition {
-	b := s.observed[resourceBootstrap]
-	if b == nil || b.conditions().None() {
-		return composite.Waiting(ct, messageNoBootstrap)
-	}
-	if !s.applied[resourceBootstrap] {
-		return composite.Waiting(ct, "Bootstrap %q does not have the desired spec yet.", b.Metadata.Name)
-	}
-	c := composite.FirstNotTrue(ct, fmt.Sprintf("Bootstrap %q", b.Metadata.Name), b.conditions(),
-		oncallv1alpha1.TypeBootstrapped, xpv2.TypeReady, xpv2.TypeSynced)
-	if c.Reason == string(xpv2.ReasonCreating) {
-		return composite.Waiting(ct, messageNoBootstrap)
-	}
-	return c
-}
+// prefixTerdutTeam and the name of a team are the composition resource name of its TerdutTeam.
+const prefixTerdutTeam = "terdutteam/"
 
 // composeTeams composes one TerdutTeam for each team of the spec.
 func (s *server) composeTeams() {
-	server := oncallv1alpha1.ServerReference{Name: s.fixedNames()[resourceConfig]}
-	for _, t := range s.spec.Teams {
-		if t.DisplayName == nil {
-			t.DisplayName = &t.Name
+	for _, entry := range s.spec.Teams {
+		if entry.DisplayName == nil {
+			entry.DisplayName = &entry.Name
 		}
-		resource := prefixTerdutTeam + t.Name
+		team := composite.Get[struct{}, v1alpha1.TerdutTeamStatus](s.Builder, prefixTerdutTeam+entry.Name, v1alpha1.TerdutTeamGroupVersionKind)
+		team.SetNamePrefix(s.Subject.Name + "-" + entry.Name)
+		team.DesiredLabels[labelTeam] = entry.Name
 		// It only needs the ProviderConfig. Its Team then waits for the provider's account.
-		s.compose(resource, desired{
-			name: s.generatedName(resource, s.subject.Name+"-"+t.Name), labels: map[string]any{labelTeam: t.Name},
-			spec: v1alpha1.TerdutTeamSpec{ServerRef: server, TeamSettings: t.TeamSettings},
-		}, s.applied[resourceConfig], func(o *object) bool {
-			return o.Status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue && o.Status.ObservedGeneration == o.Metadata.Generation
-		})
+		if team.Exists || s.config.UpToDate {
+			team.ComposeWithHash(v1alpha1.TerdutTeamSpec{ServerRef: oncallv1alpha1.ServerReference{Name: s.config.Name}, TeamSettings: entry.TeamSettings})
+			team.SetReady(team.Conditions.WasTrue(xpv2.TypeReady) && team.Status.ObservedGeneration == team.Metadata.Generation)
+		}
+		s.teams = append(s.teams, team)
 	}
 }
 
@@ -207,19 +217,17 @@ func (s *server) composeTeams() {
 // first problem of a team.
 func (s *server) teamsCondition() composite.Condition {
 	const ct = v1alpha1.TypeTeamsReady
-	ready := s.resources[resourceBootstrap].Ready && s.applied[resourceConfig]
-	for _, t := range s.spec.Teams {
-		if problem := s.problem(ct, prefixTerdutTeam+t.Name); problem != nil {
-			return *problem
+	ready := s.bootstrap.Ready() && s.config.UpToDate
+	for _, team := range s.teams {
+		if c := problem(ct, team, v1alpha1.TypeTeamReady); c != nil { // Crossplane sets Ready without a cause.
+			return *c
 		}
-		ready = ready && s.resources[prefixTerdutTeam+t.Name].Ready
+		ready = ready && team.Ready()
 	}
-	for resource := range s.observed {
-		if strings.HasPrefix(resource, prefixTerdutTeam) && s.removed(resource) {
-			return composite.Waiting(ct, messageRemoving)
-		}
-	}
-	if !ready {
+	switch {
+	case anyRemoved(s.Builder, prefixTerdutTeam):
+		return composite.Waiting(ct, messageRemoving)
+	case !ready:
 		return composite.Waiting(ct, "Waiting until the server has all teams with their settings.")
 	}
 	return composite.Available(ct)

@@ -2,35 +2,14 @@ package server
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/utils/ptr"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
-	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
-
-// decodeSpec returns the spec of a composite without Crossplane's own fields. The API server has
-// validated it.
-func decodeSpec[T any](xr *structpb.Struct) (T, error) {
-	obj := struct {
-		Spec T `json:"spec"`
-	}{}
-	own := composite.OwnSpec(xr)
-	if own == nil {
-		return obj.Spec, errors.New("composite: spec: required, and must be an object")
-	}
-	spec := &structpb.Struct{Fields: map[string]*structpb.Value{"spec": structpb.NewStructValue(own)}}
-	if err := composite.DecodeStrict(spec, &obj); err != nil {
-		return obj.Spec, fmt.Errorf("composite: %w", err)
-	}
-	return obj.Spec, nil
-}
 
 // defaultServer sets the defaults of the schema. The API server sets them too, but a composite that
 // is rendered without a schema has none.

@@ -2,14 +2,14 @@ package server
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/utils/ptr"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
@@ -20,106 +20,106 @@ import (
 // itself has a generated name.
 const labelTeam = "terdut.ryuvia.com/team"
 
-// composeTerdutTeam composes the managed resources of a TerdutTeam.
-func composeTerdutTeam(c *composer) (*composite.Composition, error) {
-	spec, err := decodeSpec[v1alpha1.TerdutTeamSpec](c.in.Composite)
+// Prefixes of composition resource names. They continue with the name of the TerdutTeam, and then
+// that of the switch or integration.
+const (
+	prefixTeam        = "team/"
+	prefixPolicy      = "policy/"
+	prefixSwitch      = "switch/"
+	prefixIntegration = "integration/"
+)
+
+// A teamSetting is an EscalationPolicy, a DeadmanSwitch or an Integration.
+type teamSetting = composite.Composed[struct{}, struct{}]
+
+// A terdutTeam is a TerdutTeam with its composed resources, during one call.
+type terdutTeam struct {
+	*composite.Builder
+
+	team     *composite.Composed[struct{}, oncallv1alpha1.TeamStatus]
+	settings []*teamSetting
+}
+
+// composeTerdutTeam composes the Team and, when that is ready, the managed resources for its settings.
+func composeTerdutTeam(in composite.Input) (*composite.Composition, error) {
+	var spec v1alpha1.TerdutTeamSpec
+	b, err := composite.NewBuilder(in, &spec)
 	if err != nil {
 		return nil, err
 	}
-	defaultTeam(&spec.TeamSettings, c.subject.Name)
-	// Pass the labels of a TerdutServer on to the Team, so that users can select it by them.
-	c.labels = map[string]any{}
-	for _, l := range []string{labelName, labelInstance} {
-		if v := c.subject.Labels[l]; v != "" {
-			c.labels[l] = v
-		}
-	}
-	resources := c.composeTeam(spec)
+	name := b.Subject.Name
+	defaultTeam(&spec.TeamSettings, name)
+	t := &terdutTeam{Builder: b}
+	t.composeTeam(spec)
 
-	status := map[string]any{}
-	if o := c.observed[prefixTeam+c.subject.Name]; o != nil && o.Status.AtProvider.TeamID > 0 {
-		status["teamID"] = o.Status.AtProvider.TeamID
+	status := v1alpha1.TerdutTeamStatus{TeamID: t.team.Status.AtProvider.TeamID}
+	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: t.team.Name}}
+	if e := spec.Escalation; e != nil {
+		p := oncallv1alpha1.EscalationPolicyParameters{TeamParameters: ref, RepeatCount: e.RepeatCount, FallbackTopic: e.FallbackTopic, Levels: e.Levels}
+		t.composeSetting(oncallv1alpha1.EscalationPolicyGroupVersionKind, prefixPolicy+name, "", p)
 	}
-	var integrations []any
+	for _, d := range spec.DeadmanSwitches {
+		p := oncallv1alpha1.DeadmanSwitchParameters{TeamParameters: ref, Name: &d.Name, Matcher: d.Matcher, Timeout: d.Timeout, Severity: d.Severity}
+		t.composeSetting(oncallv1alpha1.DeadmanSwitchGroupVersionKind, prefixSwitch+name+"/"+d.Name, d.Name, p)
+	}
 	for _, i := range spec.Integrations {
-		integrations = append(integrations, map[string]any{
-			"name": i.Name, "secretRef": map[string]any{"name": i.SecretName}, "ready": c.resources[prefixIntegration+c.subject.Name+"/"+i.Name].Ready,
+		p := oncallv1alpha1.IntegrationParameters{TeamParameters: ref, Name: &i.Name, Kind: i.Kind, SecretName: i.SecretName}
+		integration := t.composeSetting(oncallv1alpha1.IntegrationGroupVersionKind, prefixIntegration+name+"/"+i.Name, i.Name, p)
+		status.Integrations = append(status.Integrations, v1alpha1.TeamIntegrationStatus{
+			Name: i.Name, SecretRef: commonv1alpha1.LocalSecretReference{Name: i.SecretName}, Ready: integration.Ready(),
 		})
 	}
-	if len(integrations) > 0 {
-		status["integrations"] = integrations
-	}
 
-	ready := c.ready()
-	condition := composite.Available(v1alpha1.TypeTeamReady)
-	if problem := c.problem(v1alpha1.TypeTeamReady, resources...); problem != nil {
-		condition = *problem
-	} else if !ready {
-		condition = composite.Waiting(v1alpha1.TypeTeamReady, "Waiting until the server has the team with all its settings.")
-	}
-	return &composite.Composition{Status: status, Conditions: []composite.Condition{condition}, Ready: ready}, nil
+	condition := t.condition()
+	out := report(b, condition.Status == corev1.ConditionTrue, status, condition)
+	out.InProgress = condition.Reason == v1alpha1.ReasonWaiting
+	return out, b.Err
 }
 
-// composeTeam composes the Team and, when that is ready, the other managed resources of a team. It
-// returns the composition resource names.
-func (c *composer) composeTeam(t v1alpha1.TerdutTeamSpec) []string {
-	name := c.subject.Name
-	teamResource := prefixTeam + name
-	var resources []string
-	add := func(resource, suffix string, labels map[string]any, forProvider any) {
-		resources = append(resources, resource)
-		canCreate := resource == teamResource || c.resources[teamResource].Ready
-		c.compose(resource, desired{
-			name: c.generatedName(resource, name+suffix), labels: labels, spec: map[string]any{"forProvider": forProvider},
-		}, canCreate, (*object).isReady)
+func (t *terdutTeam) composeTeam(spec v1alpha1.TerdutTeamSpec) {
+	// Pass the labels of a TerdutServer on to all resources, so that users can select them.
+	t.Labels = map[string]string{}
+	for _, l := range []string{labelName, labelInstance} {
+		if v := t.Subject.Labels[l]; v != "" {
+			t.Labels[l] = v
+		}
 	}
-	labels := map[string]any{labelTeam: cmp.Or(c.subject.Labels[labelTeam], name), oncallv1alpha1.LabelTerdutTeam: name}
-	add(teamResource, "", labels, oncallv1alpha1.ServerTeamParameters{
-		DisplayName: cmp.Or(t.DisplayName, &name), OIDC: t.OIDC, ServerRef: &t.ServerRef, KeyRotation: t.KeyRotation,
-	})
-	ref := oncallv1alpha1.TeamParameters{TeamRef: &oncallv1alpha1.TeamReference{Name: c.generatedName(teamResource, name)}}
-	if e := t.Escalation; e != nil {
-		add(prefixPolicy+name, "", nil, oncallv1alpha1.EscalationPolicyParameters{
-			TeamParameters: ref, RepeatCount: e.RepeatCount, FallbackTopic: e.FallbackTopic, Levels: e.Levels,
-		})
-	}
-	for _, d := range t.DeadmanSwitches {
-		add(prefixSwitch+name+"/"+d.Name, names.Readable(d.Name), nil, oncallv1alpha1.DeadmanSwitchParameters{
-			TeamParameters: ref, Name: &d.Name, Matcher: d.Matcher, Timeout: d.Timeout, Severity: d.Severity,
-		})
-	}
-	for _, i := range t.Integrations {
-		add(prefixIntegration+name+"/"+i.Name, names.Readable(i.Name), nil, oncallv1alpha1.IntegrationParameters{
-			TeamParameters: ref, Name: &i.Name, Kind: i.Kind, SecretName: i.SecretName,
-		})
-	}
-	return resources
+	name := t.Subject.Name
+	t.team = composite.Get[struct{}, oncallv1alpha1.TeamStatus](t.Builder, prefixTeam+name, oncallv1alpha1.TeamGroupVersionKind)
+	t.team.DesiredLabels[labelTeam] = cmp.Or(t.Subject.Labels[labelTeam], name)
+	t.team.DesiredLabels[oncallv1alpha1.LabelTerdutTeam] = name
+	t.team.ComposeWithHash(map[string]any{"forProvider": oncallv1alpha1.ServerTeamParameters{
+		DisplayName: cmp.Or(spec.DisplayName, &name), OIDC: spec.OIDC, ServerRef: &spec.ServerRef, KeyRotation: spec.KeyRotation,
+	}})
 }
 
-// transientReasons end without a user's action, so they are not copied to the composite.
-var transientReasons = []xpv2.ConditionReason{
-	xpv2.ReasonCreating, xpv2.ReasonDeleting, oncallv1alpha1.ReasonWaitingForTeam, oncallv1alpha1.ReasonConfigNotReady, v1alpha1.ReasonWaiting, "",
+// composeSetting composes a resource if it exists, or if the Team is ready. The name of a new
+// resource contains the name of its entry in the spec.
+func (t *terdutTeam) composeSetting(gvk schema.GroupVersionKind, resource, entry string, forProvider any) *teamSetting {
+	setting := composite.Get[struct{}, struct{}](t.Builder, resource, gvk)
+	setting.SetNamePrefix(t.Subject.Name + names.Readable(entry))
+	if setting.Exists || t.team.Ready() {
+		setting.ComposeWithHash(map[string]any{"forProvider": forProvider})
+	}
+	t.settings = append(t.settings, setting)
+	return setting
 }
 
-// problem returns a condition for the first of the composed resources that is not Ready or not
-// Synced, or nil. It skips transient reasons, and resources that do not have the desired spec yet.
-func (c *composer) problem(conditionType string, resources ...string) *composite.Condition {
-	for _, resource := range resources {
-		o := c.observed[resource]
-		if !c.applied[resource] || c.resources[resource].Ready {
-			continue
-		}
-		title, readyType := fmt.Sprintf("%s %q", o.Kind, o.Metadata.Name), xpv2.TypeReady
-		if o.Kind == v1alpha1.TerdutTeamGroupVersionKind.Kind {
-			readyType = v1alpha1.TypeTeamReady // Crossplane sets Ready without a reason.
-		}
-		ready, ok := o.conditions().Get(readyType)
-		if ok && ready.Status != corev1.ConditionTrue && !slices.Contains(transientReasons, ready.Reason) {
-			return &composite.Condition{Type: conditionType, Status: ready.Status, Reason: string(ready.Reason), Message: title + ": " + ready.Message}
-		}
-		if synced, ok := o.conditions().Get(xpv2.TypeSynced); ok && synced.Status != corev1.ConditionTrue {
-			return ptr.To(composite.False(conditionType, string(synced.Reason), "%s is not Synced; see its conditions.", title))
+// condition is True when all resources of the spec are ready, and no others exist. Otherwise it has
+// the first problem.
+func (t *terdutTeam) condition() composite.Condition {
+	const ct = v1alpha1.TypeTeamReady
+	if c := problem(ct, t.team, xpv2.TypeReady); c != nil {
+		return *c
+	}
+	for _, setting := range t.settings {
+		if c := problem(ct, setting, xpv2.TypeReady); c != nil {
+			return *c
 		}
 	}
-	return nil
+	pending := !t.team.Ready() || slices.ContainsFunc(t.settings, func(s *teamSetting) bool { return !s.Ready() })
+	if pending || anyRemoved(t.Builder, prefixTeam, prefixPolicy, prefixSwitch, prefixIntegration) {
+		return composite.Waiting(ct, "Waiting until the server has the team with all its settings.")
+	}
+	return composite.Available(ct)
 }

@@ -10,15 +10,17 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 
 	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
+	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
 // This file composes the Deployment, the Service and the HTTPRoute of a TerdutServer, and reads
-// their status. s.compose creates a resource only if its argument canCreate is true, and calls its
-// last argument to find out whether the resource is ready.
+// their status.
 
 // Environment variables for the database.
 const (
@@ -35,8 +37,6 @@ const (
 )
 
 const (
-	gatewayGroup = "gateway.networking.k8s.io"
-
 	containerName = "server"
 	portName      = "http"
 
@@ -45,63 +45,66 @@ const (
 	databaseDir = "/etc/terdut-server/database"
 )
 
+var gatewayAPI = schema.GroupVersion{Group: "gateway.networking.k8s.io", Version: "v1"}
+
 // composeWorkload composes the Deployment and the Service.
 func (s *server) composeWorkload() {
 	waitsForPassword := s.credential.secret != "" && (!s.credential.checked || s.credential.missing())
-	canCreate := s.database.ready && !waitsForPassword && s.namesFree()
-	s.composeDeployment(canCreate)
-	s.compose(resourceService, desired{name: s.serviceName(), owners: s.bootstrapOwner(), spec: map[string]any{
-		"type":     "ClusterIP",
-		"selector": s.labels,
-		"ports":    []any{map[string]any{"name": portName, "protocol": "TCP", "port": s.spec.Networking.ServicePort, "targetPort": portName}},
-	}}, canCreate, alwaysReady)
+	canCreate := s.database.ready && !waitsForPassword && s.namesFree
+	s.deployment.DesiredOwners, s.service.DesiredOwners = s.bootstrapOwner(), s.bootstrapOwner()
+	if s.deployment.Exists || canCreate {
+		s.deployment.ComposeWithHash(s.deploymentSpec())
+		s.deployment.SetReady(available(s.deployment))
+	}
+	if s.service.Exists || canCreate {
+		s.service.ComposeWithHash(map[string]any{
+			"type":     "ClusterIP",
+			"selector": s.Labels,
+			"ports":    []any{map[string]any{"name": portName, "protocol": "TCP", "port": s.spec.Networking.ServicePort, "targetPort": portName}},
+		})
+		s.service.SetReady(true)
+	}
 }
 
 // composeRoute composes the HTTPRoute if the spec has a Gateway. The route is created after the
 // bootstrap: until then, anyone who can reach the server can become its administrator.
 func (s *server) composeRoute() {
 	n := s.spec.Networking
-	if n.GatewayListener == "" {
+	if n.GatewayListener == "" || (!s.route.Exists && !s.bootstrap.Ready()) {
 		return
 	}
 	// The format is NAMESPACE/GATEWAY[/SECTION].
 	namespace, rest, _ := strings.Cut(n.GatewayListener, "/")
 	gateway, section, _ := strings.Cut(rest, "/")
-	parent := map[string]any{"group": gatewayGroup, "kind": "Gateway", "namespace": namespace, "name": gateway}
+	parent := map[string]any{"group": gatewayAPI.Group, "kind": "Gateway", "namespace": namespace, "name": gateway}
 	if section != "" {
 		parent["sectionName"] = section
 	}
-	spec := map[string]any{
+	s.route.ComposeWithHash(map[string]any{
 		"parentRefs": []any{parent},
 		"hostnames":  []any{n.Hostname},
 		"rules": []any{map[string]any{"backendRefs": []any{
-			map[string]any{"kind": kinds[resourceService].Kind, "name": s.serviceName(), "port": n.ServicePort},
+			map[string]any{"kind": "Service", "name": s.service.Name, "port": n.ServicePort},
 		}}},
-	}
-	canCreate := s.resources[resourceBootstrap].Ready
-	s.compose(resourceRoute, desired{name: s.generatedName(resourceRoute, s.subject.Name), spec: spec}, canCreate, func(o *object) bool {
-		accepted, _ := routeStatus(o)
-		return accepted
 	})
+	accepted, _ := s.routeAccepted()
+	s.route.SetReady(accepted)
 }
 
 // bootstrapOwner returns the Bootstrap as a second owner of the workload. Kubernetes deletes an
 // object only when its last owner is gone. So after the TerdutServer is deleted, the server runs
 // until the provider has deleted its teams and its account there.
-func (s *server) bootstrapOwner() []any {
-	b := s.observed[resourceBootstrap]
-	if b == nil || b.Metadata.UID == "" {
+func (s *server) bootstrapOwner() []metav1.OwnerReference {
+	b, gvk := s.bootstrap.Metadata, oncallv1alpha1.BootstrapGroupVersionKind
+	if b.UID == "" {
 		return nil
 	}
-	kind := kinds[resourceBootstrap]
-	return []any{map[string]any{
-		"apiVersion": kind.GroupVersion().String(), "kind": kind.Kind, "name": b.Metadata.Name, "uid": string(b.Metadata.UID),
-	}}
+	return []metav1.OwnerReference{{APIVersion: gvk.GroupVersion().String(), Kind: gvk.Kind, Name: b.Name, UID: b.UID}}
 }
 
-// composeDeployment composes the Deployment. Its Pods meet the Pod Security Standard "restricted"
-// and have no access to the API server.
-func (s *server) composeDeployment(canCreate bool) {
+// deploymentSpec returns the spec of the Deployment. Its Pods meet the Pod Security Standard
+// "restricted" and have no access to the API server.
+func (s *server) deploymentSpec() map[string]any {
 	sc := s.spec.SecurityContext
 	podSecurity := map[string]any{"runAsNonRoot": true, "seccompProfile": map[string]any{"type": "RuntimeDefault"}}
 	for name, id := range map[string]*int64{"runAsUser": sc.RunAsUser, "runAsGroup": sc.RunAsGroup, "fsGroup": sc.FSGroup} {
@@ -155,17 +158,14 @@ func (s *server) composeDeployment(canCreate bool) {
 	if len(s.spec.Image.PullSecrets) > 0 {
 		pod["imagePullSecrets"] = s.spec.Image.PullSecrets
 	}
-	metadata := map[string]any{"labels": s.labels}
+	metadata := map[string]any{"labels": s.Labels}
 	if a := s.restartAnnotations(); a != nil {
 		metadata["annotations"] = a
 	}
-	s.compose(resourceDeployment, desired{
-		name: s.generatedName(resourceDeployment, s.subject.Name), owners: s.bootstrapOwner(),
-		spec: map[string]any{
-			"replicas": s.spec.Replicas, "selector": map[string]any{"matchLabels": s.labels},
-			"template": map[string]any{"metadata": metadata, "spec": pod},
-		},
-	}, canCreate, func(*object) bool { return s.deployment.available() })
+	return map[string]any{
+		"replicas": s.spec.Replicas, "selector": map[string]any{"matchLabels": s.Labels},
+		"template": map[string]any{"metadata": metadata, "spec": pod},
+	}
 }
 
 func (s *server) image() string {
@@ -182,7 +182,7 @@ func (s *server) image() string {
 
 // env returns the environment variables of the server. Those of the spec come last and replace
 // others of the same name.
-func (s *server) env() []corev1.EnvVar {
+func (s *server) env() environment {
 	e := environment{}
 	e.set("TERDUT_LISTEN_ADDR", fmt.Sprintf(":%d", s.spec.Networking.ContainerPort))
 	if h := s.spec.Networking.Hostname; h != "" {
@@ -230,33 +230,25 @@ func (s *server) env() []corev1.EnvVar {
 	e.set("TERDUT_PASSWORD_LOGIN", strconv.FormatBool(*s.spec.PasswordLogin))
 
 	for _, v := range s.spec.Env {
-		e = slices.DeleteFunc(e, func(earlier corev1.EnvVar) bool { return earlier.Name == v.Name })
-		switch {
-		case v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil:
-			e.secret(v.Name, v.ValueFrom.SecretKeyRef)
-		case v.ValueFrom != nil && v.ValueFrom.ConfigMapKeyRef != nil:
-			r := v.ValueFrom.ConfigMapKeyRef
-			e = append(e, corev1.EnvVar{Name: v.Name, ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{
-				LocalObjectReference: corev1.LocalObjectReference{Name: r.Name}, Key: r.Key,
-			}}})
-		default:
-			e.set(v.Name, ptr.Deref(v.Value, ""))
+		if ptr.Deref(v.Value, "") == "" {
+			v.Value = nil // The API server would drop an empty value, which would look like drift.
 		}
+		e = slices.DeleteFunc(e, func(earlier v1alpha1.ServerEnvVar) bool { return earlier.Name == v.Name })
+		e = append(e, v)
 	}
 	return e
 }
 
-type environment []corev1.EnvVar
+// An environment has the same JSON as the env of a container.
+type environment []v1alpha1.ServerEnvVar
 
 func (e *environment) set(name, value string) {
-	*e = append(*e, corev1.EnvVar{Name: name, Value: value})
+	*e = append(*e, v1alpha1.ServerEnvVar{Name: name, Value: &value})
 }
 
 func (e *environment) secret(name string, ref *commonv1alpha1.LocalSecretKeySelector) {
 	if ref != nil && ref.Name != "" {
-		*e = append(*e, corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
-			LocalObjectReference: corev1.LocalObjectReference{Name: ref.Name}, Key: ref.Key,
-		}}})
+		*e = append(*e, v1alpha1.ServerEnvVar{Name: name, ValueFrom: &v1alpha1.ServerEnvSource{SecretKeyRef: ref}})
 	}
 }
 
@@ -268,60 +260,49 @@ func setOptional[T ~string](e *environment, name string, value *T) {
 	}
 }
 
-// A deployment is the observed Deployment.
-type deployment composite.Object[appsv1.DeploymentSpec, appsv1.DeploymentStatus]
-
-func (s *server) readDeployment() error {
-	if o := s.observed[resourceDeployment]; o != nil {
-		s.deployment = &deployment{}
-		if err := composite.Decode(o.manifest, s.deployment); err != nil {
-			return fmt.Errorf("observed resource %q: %w", resourceDeployment, err)
-		}
-	}
-	return nil
-}
+type deployment = composite.Composed[appsv1.DeploymentSpec, appsv1.DeploymentStatus]
 
 // statusCurrent reports whether the status describes the current spec.
-func (d *deployment) statusCurrent() bool {
+func statusCurrent(d *deployment) bool {
 	return d.Metadata.Generation > 0 && d.Status.ObservedGeneration == d.Metadata.Generation
 }
 
 // rolledOut reports whether all existing replicas run the current template, available or not.
-func (d *deployment) rolledOut() bool {
-	return d.statusCurrent() && d.Status.UpdatedReplicas == d.Status.Replicas
+func rolledOut(d *deployment) bool {
+	return statusCurrent(d) && d.Status.UpdatedReplicas == d.Status.Replicas
 }
 
 // available reports whether exactly the desired replicas are rolled out and available.
-func (d *deployment) available() bool {
+func available(d *deployment) bool {
 	want := ptr.Deref(d.Spec.Replicas, 1)
-	return d.rolledOut() && d.Status.Replicas == want && d.Status.AvailableReplicas == want
+	return rolledOut(d) && d.Status.Replicas == want && d.Status.AvailableReplicas == want
 }
 
 // failureReason returns why the replicas do not start, or an empty string.
-func (d *deployment) failureReason() string {
+func failureReason(d *deployment) string {
 	for _, c := range d.Status.Conditions {
 		cannotCreate := c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue
 		stalled := c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse
 		failed := cannotCreate || stalled
-		if d.statusCurrent() && failed && c.Reason != "" {
+		if statusCurrent(d) && failed && c.Reason != "" {
 			return c.Reason
 		}
 	}
 	return ""
 }
 
-// routeStatus reports whether the Gateway accepts an HTTPRoute. The rejection is empty until the
+// A routeStatus has the conditions of an HTTPRoute for each Gateway.
+type routeStatus struct {
+	Parents []struct {
+		Conditions []metav1.Condition `json:"conditions"`
+	} `json:"parents"`
+}
+
+// routeAccepted reports whether the Gateway accepts the HTTPRoute. The rejection is empty until the
 // Gateway has processed the current spec.
-func routeStatus(o *object) (accepted bool, rejection string) {
-	r := &composite.Object[struct{}, struct {
-		Parents []struct {
-			Conditions []metav1.Condition `json:"conditions"`
-		} `json:"parents"`
-	}]{}
-	if err := composite.Decode(o.manifest, r); err != nil || len(r.Status.Parents) == 0 {
-		return false, ""
-	}
-	accepted = true
+func (s *server) routeAccepted() (accepted bool, rejection string) {
+	r := s.route
+	accepted = len(r.Status.Parents) > 0
 	for _, p := range r.Status.Parents {
 		for _, conditionType := range []string{"Accepted", "ResolvedRefs"} {
 			switch c := meta.FindStatusCondition(p.Conditions, conditionType); {

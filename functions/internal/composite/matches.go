@@ -1,10 +1,9 @@
-package server
+package composite
 
 import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
@@ -15,40 +14,26 @@ import (
 // like a default or a field of another controller.
 const annotationDesired = "terdut.ryuvia.com/desired"
 
-// matches reports whether Crossplane has applied a manifest, and no user has changed its fields
-// since.
-func matches(o *object, manifest *structpb.Struct) bool {
-	sameHash := o.Metadata.Annotations[annotationDesired] == field(manifest, "metadata", "annotations", annotationDesired).GetStringValue()
-	hasLabels := contains(field(o.manifest, "metadata", "labels"), field(manifest, "metadata", "labels"))
-	return sameHash && hasLabels && contains(field(o.manifest, "spec"), field(manifest, "spec"))
-}
+// ComposeWithHash is like Compose, but needs no Go type for the fields that the function owns. The
+// resource is up to date if Crossplane has applied this manifest, and no user has changed its fields
+// since. It can have any other fields.
+func (c *Composed[Spec, Status]) ComposeWithHash(spec any) {
+	encoded := c.builder.Encode(spec)
+	text, err := json.Marshal([]any{c.DesiredLabels, encoded.AsMap()})
+	c.builder.Fail(err)
+	sum := sha256.Sum256(text)
+	c.DesiredAnnotations[annotationDesired] = hex.EncodeToString(sum[:16])
 
-// setDesiredHash sets annotationDesired.
-func setDesiredHash(manifest *structpb.Struct) error {
-	labelsAndSpec := structpb.ListValue{Values: []*structpb.Value{field(manifest, "metadata", "labels"), field(manifest, "spec")}}
-	b, err := json.Marshal(labelsAndSpec.AsSlice())
-	if err != nil {
-		return fmt.Errorf("cannot encode spec: %w", err)
-	}
-	h := sha256.Sum256(b)
-	field(manifest, "metadata", "annotations").GetStructValue().Fields[annotationDesired] = structpb.NewStringValue(hex.EncodeToString(h[:16]))
-	return nil
-}
-
-// field returns the value at a path.
-func field(s *structpb.Struct, path ...string) *structpb.Value {
-	v := structpb.NewStructValue(s)
-	for _, name := range path {
-		v = v.GetStructValue().GetFields()[name]
-	}
-	return v
+	observed := c.builder.Observed[c.resource]
+	sameHash := c.Metadata.Annotations[annotationDesired] == c.DesiredAnnotations[annotationDesired]
+	hasLabels := contains(field(observed, "metadata", "labels"), structpb.NewStructValue(c.builder.Encode(c.DesiredLabels)))
+	hasSpec := contains(field(observed, "spec"), structpb.NewStructValue(encoded))
+	c.setDesired(encoded, sameHash && hasLabels && hasSpec)
 }
 
 // contains reports whether an observed value has all fields and items of a desired one.
 func contains(observed, desired *structpb.Value) bool {
 	switch d := desired.GetKind().(type) {
-	case nil:
-		return true
 	case *structpb.Value_StructValue:
 		for name, value := range d.StructValue.GetFields() {
 			o := observed.GetStructValue().GetFields()[name]
