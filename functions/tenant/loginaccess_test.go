@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	fnv1 "github.com/crossplane/function-sdk-go/proto/v1"
 )
 
@@ -67,6 +69,22 @@ func TestPreviousStoreStaysUntilLoginsHaveSwitched(t *testing.T) {
 	}
 	if p.run(tenant); p.observed["secret-store"] != nil {
 		t.Error("the unused store is kept")
+	}
+}
+
+// The ExternalSecret of the owner role is deleted while the access method is unknown.
+func TestLoginKeepsItsStoreWithoutExternalSecretOfOwner(t *testing.T) {
+	p := ownAccess(t)
+	p.observed["credential-jane"], p.observed["external-secret-jane"] = p.observed["credential"], p.observed["external-secret"]
+	store := func() any {
+		return p.observed["external-secret-jane"].AsMap()["spec"].(map[string]any)["secretStoreRef"]
+	}
+	want := store()
+	delete(p.observed, "external-secret")
+	p.update("credential", without("status"))
+	p.run(xr(withLogins("jane")))
+	if diff := cmp.Diff(want, store()); diff != "" {
+		t.Errorf("store of the login: -want, +got:\n%s", diff)
 	}
 }
 

@@ -1,7 +1,6 @@
 package composite
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -131,11 +130,17 @@ func (c *Composed[Spec, Status]) setDesired(spec *structpb.Struct, matchesObserv
 	c.builder.Resources[c.resource] = Resource{Manifest: manifest, Ready: c.Current().AreTrue(xpv2.TypeReady, xpv2.TypeSynced)}
 }
 
-// ComposeOrKeep composes the resource. Without a spec, an existing resource keeps its own.
-func (c *Composed[Spec, Status]) ComposeOrKeep(spec *Spec) {
-	if spec != nil || c.Exists {
-		c.Compose(cmp.Or(spec, &c.Spec))
+// Keep composes an existing resource with its observed spec.
+func (c *Composed[Spec, Status]) Keep() {
+	if c.Exists {
+		c.Compose(c.Spec)
 	}
+}
+
+// Delete undoes Compose and Keep, so that Crossplane deletes the resource.
+func (c *Composed[Spec, Status]) Delete() {
+	delete(c.builder.Resources, c.resource)
+	c.UpToDate = false
 }
 
 // Ready reports whether the resource is desired, up to date and ready.

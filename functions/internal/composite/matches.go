@@ -15,8 +15,8 @@ import (
 const annotationDesired = "terdut.ryuvia.com/desired"
 
 // ComposeWithHash is like Compose, but needs no Go type for the fields that the function owns. The
-// resource is up to date if Crossplane has applied this manifest, and no user has changed its fields
-// since. It can have any other fields.
+// resource is up to date if Crossplane has applied this manifest, and no user has changed its
+// fields since. It can have any other fields.
 func (c *Composed[Spec, Status]) ComposeWithHash(spec any) {
 	encoded := c.builder.Encode(spec)
 	text, err := json.Marshal([]any{c.DesiredLabels, encoded.AsMap()})

@@ -45,11 +45,7 @@ func (d *Delivery) SwitchingTo(store v1alpha1.SecretStoreReference) bool {
 	return d.ExternalSecret.Exists && (d.ExternalSecret.Spec.SecretStoreRef != store || !d.Synced())
 }
 
-// SelectStore returns the wanted store if it is ready. Until then, an existing ExternalSecret keeps
-// its store.
-func (d *Delivery) SelectStore(wanted v1alpha1.SecretStoreReference, ready bool) v1alpha1.SecretStoreReference {
-	if ready || !d.ExternalSecret.Exists {
-		return wanted
-	}
+// CurrentStore returns the store of the observed ExternalSecret.
+func (d *Delivery) CurrentStore() v1alpha1.SecretStoreReference {
 	return d.ExternalSecret.Spec.SecretStoreRef
 }

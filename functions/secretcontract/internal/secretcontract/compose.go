@@ -56,7 +56,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	c := composeCheck(b, p)
 	provisioned := composite.Condition{Type: v1alpha1.TypeProvisioned, Status: corev1.ConditionTrue, Reason: v1alpha1.ReasonNotConfigured}
 	if p != nil {
-		provisioned = p.compose(c)
+		provisioned = p.compose(nameStateOf(c))
 	}
 	if b.Err != nil {
 		return nil, b.Err
@@ -96,7 +96,7 @@ func composeCheck(b *composite.Builder, p *provision) *check {
 		policy := spec.GetFields()["policy"].GetStructValue().AsMap()
 		policy["requireExternalSecretReady"] = true
 		forProvider["policy"] = policy
-		forProvider["externalSecretRef"] = map[string]any{"apiVersion": delivery.APIVersion, "name": p.ExternalSecret.Name}
+		forProvider["externalSecretRef"] = map[string]any{"apiVersion": delivery.APIVersion, "name": p.delivery.ExternalSecret.Name}
 	}
 	c.Normalize = func(s, _ checkSpec) checkSpec { // Another order of the rules is not drift.
 		s.ForProvider.ContractParameters = contract.Sorted(s.ForProvider.ContractParameters)
@@ -156,8 +156,8 @@ func resultStatus(b *composite.Builder, p *provision) map[string]any {
 	status := b.Observed[ResourceCheck].GetFields()["status"].GetStructValue().GetFields()["atProvider"].GetStructValue().AsMap()
 	delete(status, "contractGeneration")
 	status["observedGeneration"] = b.Subject.Generation
-	if p != nil && p.KV().URL != "" {
-		status["kvURL"] = p.KV().URL
+	if p != nil && p.delivery.KV().URL != "" {
+		status["kvURL"] = p.delivery.KV().URL
 	}
 	return status
 }

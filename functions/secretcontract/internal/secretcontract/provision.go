@@ -16,16 +16,17 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
-// A provision creates the Secret of a contract with a BaoSecret and an ExternalSecret. The KV secret
+// A provision creates the Secret of a contract that has spec.provision. A BaoSecret writes the
+// values to a KV secret in OpenBao, and an ExternalSecret copies them to the Secret. The KV secret
 // is retained when the contract is deleted.
 //
 // It never changes an existing Secret. External Secrets takes over Secrets without an owner, so the
-// ExternalSecret is composed only after the SecretCheck has verified that no Secret has this name.
+// provision starts only after the contract's SecretCheck has verified that no Secret has this name.
 type provision struct {
-	*delivery.Delivery
-
 	spec         *v1alpha1.Provision
 	requiredKeys []string
+	// delivery has the BaoSecret and the ExternalSecret.
+	delivery *delivery.Delivery
 }
 
 // newProvision returns the provision of a contract, or nil if it has none.
@@ -34,16 +35,18 @@ func newProvision(b *composite.Builder, spec v1alpha1.SecretContractSpec) *provi
 		return nil
 	}
 	setDefaults(spec.Provision)
-	p := &provision{Delivery: delivery.Get(b, ""), spec: spec.Provision}
-	p.Config, p.Secret = p.spec.BaoRef.Name, spec.SecretRef.Name
-	p.Path = names.ContractPath(b.Subject.Namespace, ptr.Deref(p.spec.Path, b.Subject.Name))
-	p.ConflictAdvice = "create the contract again with the name of another Secret."
-	for _, r := range spec.RequiredKeys {
-		p.requiredKeys = append(p.requiredKeys, r.Name)
-	}
-	// After a change of secretRef, start again without an ExternalSecret: the new name may be taken.
-	if es := p.ExternalSecret; es.Spec.Target.Name != p.Secret {
+	d := delivery.Get(b, "")
+	d.Config = spec.Provision.BaoRef.Name
+	d.Path = names.ContractPath(b.Subject.Namespace, ptr.Deref(spec.Provision.Path, b.Subject.Name))
+	d.Secret = spec.SecretRef.Name
+	d.ConflictAdvice = "create the contract again with the name of another Secret."
+	// Ignore an ExternalSecret that writes another Secret, so that the new name is checked first.
+	if es := d.ExternalSecret; es.Spec.Target.Name != d.Secret {
 		es.Exists, es.Conditions = false, composite.Conditions{}
+	}
+	p := &provision{spec: spec.Provision, delivery: d}
+	for _, key := range spec.RequiredKeys {
+		p.requiredKeys = append(p.requiredKeys, key.Name)
 	}
 	return p
 }
@@ -65,55 +68,84 @@ func setDefaults(s *v1alpha1.Provision) {
 	}
 }
 
-// compose composes the BaoSecret once the name of the Secret is free, and then the ExternalSecret.
-// Resources that exist stay composed. It returns the condition Provisioned.
-func (p *provision) compose(c *check) composite.Condition {
-	// What the check has found under the name of the Secret. All three are false while that is unknown.
-	exists, delivered := c.Status.GetCondition(secretsv1alpha1.TypeSecretExists), c.Status.GetCondition(secretsv1alpha1.TypeExternalSecretReady)
-	hasResult, found := c.Ready(), exists.Status == corev1.ConditionTrue
-	secretMissing := hasResult && exists.Status == corev1.ConditionFalse && exists.Reason == contract.ReasonSecretNotFound
-	secretOurs := hasResult && found && delivered.Status == corev1.ConditionTrue
-	secretTaken := hasResult && found && delivered.Status == corev1.ConditionFalse && delivered.Reason == contract.ReasonExternalSecretNotFound
+// A nameState says whether the provision can use the name of the Secret.
+type nameState int
 
-	started := secretMissing || secretOurs || p.BaoSecret.Exists || p.ExternalSecret.Exists
+const (
+	nameUnknown nameState = iota // The SecretCheck has no clear result.
+	nameUsable                   // No Secret has the name, or the provision has written it.
+	nameTaken                    // A Secret has the name, and the provision has no ExternalSecret.
+)
+
+// nameStateOf reads the result of the contract's SecretCheck.
+func nameStateOf(c *check) nameState {
+	secret := c.Status.GetCondition(secretsv1alpha1.TypeSecretExists)
+	externalSecret := c.Status.GetCondition(secretsv1alpha1.TypeExternalSecretReady)
+	switch {
+	case !c.Ready(): // It has no current result.
+		return nameUnknown
+	case secret.Status == corev1.ConditionFalse && secret.Reason == contract.ReasonSecretNotFound:
+		return nameUsable
+	case secret.Status != corev1.ConditionTrue:
+		return nameUnknown
+	case externalSecret.Status == corev1.ConditionTrue:
+		return nameUsable
+	case externalSecret.Status == corev1.ConditionFalse && externalSecret.Reason == contract.ReasonExternalSecretNotFound:
+		return nameTaken
+	}
+	return nameUnknown
+}
+
+// compose composes the BaoSecret and then the ExternalSecret. Resources that exist stay composed.
+// It returns the condition Provisioned.
+func (p *provision) compose(name nameState) composite.Condition {
+	const ct = v1alpha1.TypeProvisioned
+	d := p.delivery
+	started := name == nameUsable || d.BaoSecret.Exists || d.ExternalSecret.Exists
 	if started {
-		parameters := openbaov1alpha1.BaoSecretParameters{DeletionPolicy: commonv1alpha1.DeletionRetain}
-		if r := p.spec.Rotation; r != nil {
-			parameters.Rotation = &openbaov1alpha1.Rotation{Trigger: r.Trigger}
-		}
-		for _, k := range p.spec.Keys {
-			parameters.Data = append(parameters.Data, openbaov1alpha1.DataItem{Key: k.Name, Value: k.Value, Generate: k.Generate})
-		}
-		p.ComposeBaoSecret(parameters, p.requiredKeys)
+		p.composeBaoSecret()
 	}
 	store, storeKnown := p.store()
-	// Wait until this contract owns the KV secret. Otherwise, a shared store could deliver that of
-	// another owner.
-	deliverable := p.BaoSecret.Ready() && storeKnown && (secretMissing || secretOurs)
-	if p.ExternalSecret.Exists || deliverable {
-		p.ComposeExternalSecret(p.SelectStore(store, storeKnown), p.KV().KVVersion, nil)
+	// A BaoSecret is ready only if this contract owns the KV secret. Before that, a shared store could
+	// deliver the values of another owner.
+	if d.ExternalSecret.Exists || (name == nameUsable && d.BaoSecret.Ready() && storeKnown) {
+		d.ComposeExternalSecret(store, d.KV().KVVersion, nil)
 	}
 
-	const ct, waiting = v1alpha1.TypeProvisioned, "The Secret is delivered after its data is stored in OpenBao."
-	stored := p.StoredCondition(ct, waiting)
+	const waiting = "The Secret is delivered after its data is stored in OpenBao."
+	stored := d.StoredCondition(ct, waiting)
 	switch {
-	case secretTaken && !p.ExternalSecret.Exists:
-		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q exists and does not belong to this contract: %s", p.Secret, p.ConflictAdvice)
+	case name == nameTaken && !d.ExternalSecret.Exists:
+		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q exists and does not belong to this contract: %s", d.Secret, d.ConflictAdvice)
 	case !started:
 		return composite.Waiting(ct, "The Secret is created after the SecretCheck has verified that no Secret has this name.")
 	case stored.Status != corev1.ConditionTrue:
 		return stored
-	case p.ExternalSecret.Exists && p.ExternalSecret.Conditions.None():
-		return composite.Waiting(ct, "External Secrets has not processed the current spec of %s yet.", p.ExternalSecret)
+	case d.ExternalSecret.Exists && d.ExternalSecret.Conditions.None():
+		return composite.Waiting(ct, "External Secrets has not processed the current spec of %s yet.", d.ExternalSecret)
 	}
-	return p.DeliveredCondition(ct, waiting)
+	return d.DeliveredCondition(ct, waiting)
 }
 
-// store returns the secret store for the ExternalSecret, and reports whether it is known yet. It
-// depends on the access method of the provider config, which the BaoSecret reports in its status.
-func (p *provision) store() (v1alpha1.SecretStoreReference, bool) {
-	if method := p.Method(p.spec.SecretStoreRef); method == "" || method == openbaov1alpha1.AccessShared {
-		return p.spec.SecretStoreRef, method != ""
+func (p *provision) composeBaoSecret() {
+	parameters := openbaov1alpha1.BaoSecretParameters{DeletionPolicy: commonv1alpha1.DeletionRetain}
+	if r := p.spec.Rotation; r != nil {
+		parameters.Rotation = &openbaov1alpha1.Rotation{Trigger: r.Trigger}
 	}
-	return p.NamespaceStore(), true // Also for the method Kubernetes, which contracts do not support.
+	for _, k := range p.spec.Keys {
+		parameters.Data = append(parameters.Data, openbaov1alpha1.DataItem{Key: k.Name, Value: k.Value, Generate: k.Generate})
+	}
+	p.delivery.ComposeBaoSecret(parameters, p.requiredKeys)
+}
+
+// store returns the secret store for the ExternalSecret. It can depend on the default access method
+// of the provider config, and is then unknown until the BaoSecret reports that method.
+func (p *provision) store() (store v1alpha1.SecretStoreReference, known bool) {
+	switch p.delivery.Method(p.spec.SecretStoreRef) {
+	case "":
+		return p.delivery.CurrentStore(), false
+	case openbaov1alpha1.AccessShared:
+		return p.spec.SecretStoreRef, true
+	}
+	return p.delivery.NamespaceStore(), true // Also for the method Kubernetes, which contracts do not support.
 }

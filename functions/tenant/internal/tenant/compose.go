@@ -27,6 +27,7 @@ type tenant struct {
 	database *pgDatabase
 	// credential is that of the owner role.
 	credential *credential
+	ownStore   *ownStore
 	access     access
 	logins     []*additionalLogin
 }
@@ -41,11 +42,11 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
 	// changes nothing on the server until then.
 	t.composeDatabase()
-	t.credential.planRotation(roleState{loginVerified: t.database.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified), ready: t.database.Ready()})
+	t.credential.planRotation(t.database)
 	if t.credential.BaoSecret.Exists || t.preflightPassed() {
 		t.credential.store()
 	}
-	t.composeAccess()
+	t.access = t.composeAccess()
 	// The first delivery waits for the wanted store. An existing ExternalSecret is kept.
 	if t.credential.ExternalSecret.Exists || (t.databaseProvisioned() && t.access.ready) {
 		t.credential.deliver()
@@ -69,7 +70,8 @@ func newTenant(in composite.Input) (*tenant, error) {
 		return nil, fmt.Errorf("composite: %w", err)
 	}
 	setDefaults(&spec, b.Subject)
-	t := &tenant{Builder: b, spec: spec, access: getAccess(b)}
+	t := &tenant{Builder: b, spec: spec}
+	t.ownStore = newOwnStore(t)
 	t.database = composite.Get[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus](b, "database", postgresqlv1alpha1.PGDatabaseGroupVersionKind)
 	t.credential = t.newCredential("", names.Path(b.Subject.Namespace, b.Subject.Name), *t.spec.SecretName)
 	t.credential.verifiedVersion = t.database.Status.AtProvider.CredentialVersion.KV

@@ -136,9 +136,21 @@ func (c *credential) loginIsCurrent() bool {
 	return !c.BaoSecret.Exists || c.verifiedVersion.Version > 0 && c.verifiedVersion.Equal(c.KV().KVVersion)
 }
 
-// deliver composes the ExternalSecret.
+// mayBeInherited reports whether the KV secret can be from a deleted Tenant with the same name. It
+// is certainly new if this BaoSecret has written its only version.
+func (c *credential) mayBeInherited() bool {
+	kv := c.KV()
+	return kv.Version > 1 || kv.CreatedTime.Before(&c.BaoSecret.Metadata.CreationTimestamp)
+}
+
+// deliver composes the ExternalSecret. An existing one keeps its store until the wanted store is
+// ready.
 func (c *credential) deliver() {
-	c.ComposeExternalSecret(c.tenant.access.storeRef, c.versionToDeliver(), c.tenant.secretTemplate())
+	store := c.CurrentStore()
+	if access := c.tenant.access; access.ready {
+		store = access.storeRef
+	}
+	c.ComposeExternalSecret(store, c.versionToDeliver(), c.tenant.secretTemplate())
 }
 
 // versionToDeliver returns the version of the KV secret for the Secret. A new password replaces the

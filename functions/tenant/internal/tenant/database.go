@@ -5,30 +5,12 @@ import (
 	"maps"
 	"slices"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// databaseParameters are the fields of a PGDatabase's spec.forProvider that the function owns.
-type databaseParameters struct {
-	Database             string                         `json:"database"`
-	Owner                postgresqlv1alpha1.Owner       `json:"owner"`
-	Template             string                         `json:"template,omitempty"`
-	Encoding             string                         `json:"encoding,omitempty"`
-	Locale               string                         `json:"locale,omitempty"`
-	Schemas              []string                       `json:"schemas,omitempty"`
-	Settings             postgresqlv1alpha1.Settings    `json:"settings,omitempty"`
-	Extensions           []postgresqlv1alpha1.Extension `json:"extensions,omitempty"`
-	Import               *postgresqlv1alpha1.Import     `json:"import,omitempty"`
-	RestrictNames        bool                           `json:"restrictNames"`
-	DeletionPolicy       commonv1alpha1.DeletionPolicy  `json:"deletionPolicy"`
-	TerminateConnections bool                           `json:"terminateConnections"`
-	LoginCheck           *postgresqlv1alpha1.LoginCheck `json:"loginCheck"`
-}
-
 type (
-	databaseSpec = composite.ManagedSpec[databaseParameters]
+	databaseSpec = composite.ManagedSpec[postgresqlv1alpha1.PGDatabaseParameters]
 	pgDatabase   = composite.Composed[databaseSpec, postgresqlv1alpha1.PGDatabaseStatus]
 )
 
@@ -39,8 +21,8 @@ func (t *tenant) composeDatabase() {
 	// whose composed resources change too often.
 	db.DesiredAnnotations[composite.AnnotationExternalName] = *t.spec.Database
 	db.Normalize = comparableDatabaseSpec
-	db.Compose(databaseSpec{ProviderConfigRef: composite.ConfigRef(t.spec.InstanceRef.Name), ForProvider: databaseParameters{
-		Database: *t.spec.Database,
+	p := postgresqlv1alpha1.PGDatabaseParameters{
+		Database: t.spec.Database,
 		Owner: postgresqlv1alpha1.Owner{
 			Name:            *t.spec.Owner,
 			ConnectionLimit: t.spec.ConnectionLimit,
@@ -49,7 +31,6 @@ func (t *tenant) composeDatabase() {
 		},
 		Template:             t.spec.Template,
 		Encoding:             t.spec.Encoding,
-		Locale:               t.spec.Locale,
 		Schemas:              t.spec.Schemas,
 		Settings:             t.spec.Settings,
 		Extensions:           t.spec.Extensions,
@@ -58,7 +39,11 @@ func (t *tenant) composeDatabase() {
 		DeletionPolicy:       t.spec.DeletionPolicy,
 		TerminateConnections: true,
 		LoginCheck:           t.credential.loginCheck(),
-	}})
+	}
+	if t.spec.Locale != "" {
+		p.Locale = &t.spec.Locale
+	}
+	db.Compose(databaseSpec{ProviderConfigRef: composite.ConfigRef(t.spec.InstanceRef.Name), ForProvider: p})
 	loginWorks := db.Conditions.AreTrue(postgresqlv1alpha1.TypeLoginVerified) && t.credential.loginIsCurrent()
 	leakedPasswordMayWork := t.credential.leakMessage() != ""
 	db.SetReady(db.Ready() && loginWorks && !leakedPasswordMayWork)
@@ -70,6 +55,7 @@ func comparableDatabaseSpec(spec, desired databaseSpec) databaseSpec {
 	p, want := spec.ForProvider, desired.ForProvider
 	// These two have defaults and cannot be changed, so a difference is ignored.
 	p.Template, p.Encoding = want.Template, want.Encoding
+	p.ConnectionLimit = nil // The function only sets that of the owner role.
 	p.Extensions = slices.DeleteFunc(slices.Clone(p.Extensions), func(e postgresqlv1alpha1.Extension) bool {
 		return !slices.ContainsFunc(want.Extensions, func(w postgresqlv1alpha1.Extension) bool { return w.Name == e.Name })
 	})

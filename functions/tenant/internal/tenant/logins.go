@@ -2,7 +2,6 @@ package tenant
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -10,7 +9,6 @@ import (
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
-	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
@@ -19,6 +17,9 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
+
+// This file composes spec.logins: more roles for the database, such as a read-only one. Each login
+// has a PGLogin for its role, a BaoSecret for its password, and an ExternalSecret for its Secret.
 
 // Prefixes of the composition resource names of a login's resources, before the name of the login.
 const (
@@ -31,176 +32,158 @@ const messageNoLogins = "The additional logins are created after the database is
 
 type loginSpec = composite.ManagedSpec[postgresqlv1alpha1.PGLoginParameters]
 
-// An additionalLogin is an entry of the Tenant's logins: a credential, and the PGLogin for its
-// role.
+// An additionalLogin is an entry of spec.logins with its composed resources.
 type additionalLogin struct {
-	*credential
-
-	entry v1alpha1.TenantLogin
-	role  *composite.Composed[loginSpec, postgresqlv1alpha1.PGLoginStatus]
+	tenant  *tenant
+	entry   v1alpha1.TenantLogin
+	pgLogin *composite.Composed[loginSpec, postgresqlv1alpha1.PGLoginStatus]
+	// credential has the BaoSecret and the ExternalSecret.
+	credential *credential
 }
 
 func (t *tenant) newLogin(entry v1alpha1.TenantLogin) *additionalLogin {
-	role := composite.Get[loginSpec, postgresqlv1alpha1.PGLoginStatus](t.Builder, prefixLogin+entry.Name, postgresqlv1alpha1.PGLoginGroupVersionKind)
+	pgLogin := composite.Get[loginSpec, postgresqlv1alpha1.PGLoginStatus](t.Builder, prefixLogin+entry.Name, postgresqlv1alpha1.PGLoginGroupVersionKind)
+	observed := pgLogin.Status.AtProvider
 	c := t.newCredential("-"+entry.Name, names.LoginPath(t.Subject.Namespace, t.Subject.Name, entry.Name), *entry.SecretName)
 	if t.database.Exists { // Without a PGDatabase, no login counts as verified.
-		c.verifiedVersion = role.Status.AtProvider.CredentialVersion.KV
+		c.verifiedVersion = observed.CredentialVersion.KV
 	}
-	c.setRole(dbname.Login(t.Subject.Namespace, t.Subject.Name, entry.Name), entry.Rotation, role.Status.AtProvider.CredentialObservation)
+	c.setRole(dbname.Login(t.Subject.Namespace, t.Subject.Name, entry.Name), entry.Rotation, observed.CredentialObservation)
 	c.ConflictAdvice = "remove the login, and add it again with another secretName."
-	return &additionalLogin{credential: c, entry: entry, role: role}
+	return &additionalLogin{tenant: t, entry: entry, pgLogin: pgLogin, credential: c}
 }
 
-// composeLogins composes the resources of the additional logins, and returns the condition
-// LoginsReady.
+// composeLogins composes the resources of all logins, and returns the condition LoginsReady. It has
+// the most urgent problem of a login. If it is True, its message says why rotations wait.
 func (t *tenant) composeLogins() composite.Condition {
-	secretUses := map[string]int{t.credential.Secret: 1}
+	var conditions []composite.Condition
+	var waitingRotations []string
 	for _, l := range t.logins {
-		secretUses[l.Secret]++
-	}
-	conditions := make([]composite.Condition, len(t.logins))
-	for i, l := range t.logins {
-		secretTaken := secretUses[l.Secret] > 1 && !l.ExternalSecret.Exists
-		conditions[i] = l.compose(secretTaken)
+		conditions = append(conditions, l.compose())
+		if message := l.credential.waitMessage; message != "" {
+			waitingRotations = append(waitingRotations, l.describe(message))
+		}
 	}
 	if c := composite.Cause(conditions, userActionReasons...); c.Status != corev1.ConditionTrue {
 		return c
 	}
 	c := composite.Available(v1alpha1.TypeLoginsReady)
-	for _, l := range t.logins {
-		if l.waitMessage != "" {
-			c.Message = strings.TrimSpace(fmt.Sprintf("%s Login %q: %s", c.Message, l.entry.Name, l.waitMessage))
-		}
-	}
+	c.Message = strings.Join(waitingRotations, " ")
 	return c
 }
 
-// compose composes the BaoSecret, the PGLogin and the ExternalSecret, and returns the condition of
-// the login. A new login waits until the credential of the owner role works. It gets no Secret if
-// another credential of the Tenant has taken the name.
-func (l *additionalLogin) compose(secretTaken bool) composite.Condition {
+// describe adds the name of the login to a message.
+func (l *additionalLogin) describe(message string) string {
+	return fmt.Sprintf("Login %q: %s", l.entry.Name, message)
+}
+
+// compose composes the resources of the login, and returns its condition. Each is created when the
+// previous step is done, and then stays composed.
+func (l *additionalLogin) compose() composite.Condition {
 	const ct = v1alpha1.TypeLoginsReady
-	t, isNew := l.tenant, !l.role.Exists && !l.BaoSecret.Exists
+	t, c := l.tenant, l.credential
+	isNew := !l.pgLogin.Exists && !c.BaoSecret.Exists
+	ownerWorks := t.database.Ready() && t.credential.ExternalSecret.Ready()
 	switch {
-	case isNew && secretTaken:
+	case isNew && l.secretTaken():
 		return composite.False(ct, v1alpha1.ReasonConflict, "Login %q: this Tenant uses Secret %q for another login: choose another secretName",
-			l.entry.Name, l.Secret)
-	case isNew && (!t.database.Ready() || !t.credential.ExternalSecret.Ready()):
+			l.entry.Name, c.Secret)
+	case isNew && !ownerWorks:
 		return composite.Waiting(ct, messageNoLogins)
 	}
 
-	l.composeRole()
-	if l.expired() {
-		l.request.Every = nil // It cannot rotate, and would be reported as overdue.
-	}
-	// Current has the conditions of the PGLogin, or none until it has the desired spec.
-	loginVerified := l.role.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified)
-	l.planRotation(roleState{loginVerified: loginVerified, ready: l.role.Ready()})
-	if _, settingsKnown := t.connectionSettings(); l.BaoSecret.Exists || (settingsKnown && l.usernameIsKnown()) {
-		l.store()
-	}
-	passwordWorks := l.BaoSecret.Ready() && loginVerified && l.loginIsCurrent()
-	l.role.SetReady(l.expired() || (l.role.Ready() && passwordWorks))
+	// 1. The PGLogin. It waits for the password.
+	l.composePGLogin()
 
-	// The policy of the access method Kubernetes must include the KV secret of this login.
-	storeCanRead := t.access.ready && (t.accessMethod() != openbaov1alpha1.AccessKubernetes || t.access.policy.Ready())
-	deliverable := l.role.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady) && l.BaoSecret.Ready() && storeCanRead && !secretTaken
-	if l.ExternalSecret.Exists || deliverable {
-		l.deliver()
+	// 2. The BaoSecret, which generates the password.
+	if l.expired() {
+		c.request.Every = nil // An expired login cannot rotate, and would be reported as overdue.
+	}
+	c.planRotation(l.pgLogin)
+	_, settingsKnown := t.connectionSettings()
+	if c.BaoSecret.Exists || (settingsKnown && l.usernameIsKnown()) {
+		c.store()
+	}
+	passwordWorks := c.BaoSecret.Ready() && l.pgLogin.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified) && c.loginIsCurrent()
+	l.pgLogin.SetReady(l.expired() || (l.pgLogin.Ready() && passwordWorks))
+
+	// 3. The ExternalSecret, which writes the Secret.
+	if c.ExternalSecret.Exists || l.deliverable() {
+		c.deliver()
 	}
 	return l.condition()
 }
 
-// usernameIsKnown reports whether the user name for a new BaoSecret is certain. Rotations alternate
-// between two roles. A new login starts with the first, but a recreated Tenant may inherit a login
-// that uses the second. Such a Tenant must wait until the PGLogin reports the current role.
+func (l *additionalLogin) composePGLogin() {
+	t, c := l.tenant, l.credential
+	p := postgresqlv1alpha1.PGLoginParameters{
+		Role:            c.firstRole,
+		Access:          l.entry.Access,
+		ValidUntil:      l.entry.ValidUntil,
+		ConnectionLimit: l.entry.ConnectionLimit,
+		PasswordFrom:    c.passwordSource(),
+		SecondLogin:     c.secondLogin(),
+		DeletionPolicy:  t.spec.DeletionPolicy,
+		LoginCheck:      c.loginCheck(),
+	}
+	p.DatabaseRef.Name = t.database.Name
+	l.pgLogin.DesiredAnnotations[composite.AnnotationExternalName] = c.firstRole
+	l.pgLogin.Compose(loginSpec{ProviderConfigRef: composite.ConfigRef(t.spec.InstanceRef.Name), ForProvider: p})
+}
+
+// secretTaken reports whether the login has no Secret yet, and the owner role or another login has
+// the same secretName.
+func (l *additionalLogin) secretTaken() bool {
+	secret := l.credential.Secret
+	usedByLogin := slices.ContainsFunc(l.tenant.logins, func(other *additionalLogin) bool { return other != l && other.credential.Secret == secret })
+	return !l.credential.ExternalSecret.Exists && (usedByLogin || secret == l.tenant.credential.Secret)
+}
+
+// usernameIsKnown reports whether a new BaoSecret can get the right user name. A new login starts
+// with the first of its two roles. But a recreated Tenant can inherit a login that a rotation has
+// moved to the second role. So it waits until the PGLogin reports the current role.
 func (l *additionalLogin) usernameIsKnown() bool {
-	// A Tenant is certainly new if it has written the only version of the owner role's KV secret.
-	owner := l.tenant.credential
-	kv, baoSecretCreated := owner.KV(), owner.BaoSecret.Metadata.CreationTimestamp.Time
-	kvIsInherited := kv.CreatedTime != nil && kv.CreatedTime.Time.Before(baoSecretCreated)
-	tenantIsNew := kv.Version <= 1 && !kvIsInherited
-	return tenantIsNew || l.observed.Login != ""
+	return l.credential.observed.Login != "" || !l.tenant.credential.mayBeInherited()
+}
+
+// deliverable reports whether the role and the password exist, and External Secrets can deliver
+// them.
+func (l *additionalLogin) deliverable() bool {
+	t := l.tenant
+	// The policy of the Tenant's own store must first include the KV secrets of logins.
+	waitsForPolicy := t.accessMethod() == openbaov1alpha1.AccessKubernetes && !t.ownStore.policy.Ready()
+	roleReady := l.pgLogin.Current().AreTrue(postgresqlv1alpha1.TypeRoleReady)
+	return roleReady && l.credential.BaoSecret.Ready() && t.access.ready && !waitsForPolicy && !l.secretTaken()
+}
+
+// expired reports whether the provider has ended the access of the login because of its validUntil.
+func (l *additionalLogin) expired() bool {
+	ready, _ := l.pgLogin.Conditions.Get(xpv2.TypeReady)
+	return ready.Reason == postgresqlv1alpha1.ReasonExpired && l.pgLogin.Current().AreTrue(xpv2.TypeReady)
 }
 
 // condition returns LoginsReady for this login, after its resources are composed.
 func (l *additionalLogin) condition() composite.Condition {
 	const ct = v1alpha1.TypeLoginsReady
-	if message := l.leakMessage(); message != "" && !l.expired() {
-		return composite.Waiting(ct, "Login %q: %s", l.entry.Name, message)
-	}
-	if l.expired() || (l.role.Ready() && l.ExternalSecret.Ready()) {
+	c := l.credential
+	switch {
+	case l.expired():
+		return composite.Available(ct) // It has no access, as specified.
+	case c.leakMessage() != "":
+		return composite.Waiting(ct, "%s", l.describe(c.leakMessage()))
+	case l.pgLogin.Ready() && c.ExternalSecret.Ready():
 		return composite.Available(ct)
 	}
 
-	failures := slices.DeleteFunc([]composite.Condition{
-		l.StoredCondition(ct, messageNoLogins),
-		l.role.Condition(ct, postgresqlv1alpha1.TypeRoleReady, xpv2.TypeSynced, postgresqlv1alpha1.TypeLoginVerified, xpv2.TypeReady),
-		l.DeliveredCondition(ct, messageNoLogins),
-	}, inProgress)
-	if c := composite.Cause(failures, userActionReasons...); c.Status != corev1.ConditionTrue {
-		c.Message = fmt.Sprintf("Login %q: %s", l.entry.Name, c.Message)
-		return c
+	steps := []composite.Condition{
+		c.StoredCondition(ct, messageNoLogins),
+		l.pgLogin.Condition(ct, postgresqlv1alpha1.TypeRoleReady, xpv2.TypeSynced, postgresqlv1alpha1.TypeLoginVerified, xpv2.TypeReady),
+		c.DeliveredCondition(ct, messageNoLogins),
 	}
-	return composite.Waiting(ct, messageNoLogins)
-}
-
-// expired reports whether the provider has ended the access of the login because of its validUntil.
-func (l *additionalLogin) expired() bool {
-	ready, _ := l.role.Conditions.Get(xpv2.TypeReady)
-	return ready.Reason == postgresqlv1alpha1.ReasonExpired && l.role.Current().AreTrue(xpv2.TypeReady)
-}
-
-// composeRole composes the PGLogin.
-func (l *additionalLogin) composeRole() {
-	p := postgresqlv1alpha1.PGLoginParameters{
-		Role:            l.firstRole,
-		Access:          l.entry.Access,
-		ValidUntil:      l.entry.ValidUntil,
-		ConnectionLimit: l.entry.ConnectionLimit,
-		PasswordFrom:    l.passwordSource(),
-		SecondLogin:     l.secondLogin(),
-		DeletionPolicy:  l.tenant.spec.DeletionPolicy,
-		LoginCheck:      l.loginCheck(),
+	failure := composite.Cause(slices.DeleteFunc(steps, inProgress), userActionReasons...)
+	if failure.Status == corev1.ConditionTrue { // No step has failed.
+		return composite.Waiting(ct, messageNoLogins)
 	}
-	p.DatabaseRef.Name = l.tenant.database.Name
-	l.role.DesiredAnnotations[composite.AnnotationExternalName] = l.firstRole
-	l.role.Compose(loginSpec{ProviderConfigRef: composite.ConfigRef(l.tenant.spec.InstanceRef.Name), ForProvider: p})
-}
-
-// composeRemovedLogins deletes the PGLogins and BaoSecrets of logins that are not in the spec any
-// more, after it has marked them as removed. It returns a message for each login that has access.
-func (t *tenant) composeRemovedLogins() (revoking []string) {
-	for _, resource := range slices.Sorted(maps.Keys(t.Observed)) {
-		gvk := postgresqlv1alpha1.PGLoginGroupVersionKind
-		login, ok := strings.CutPrefix(resource, prefixLogin)
-		if !ok {
-			gvk = openbaov1alpha1.BaoSecretGroupVersionKind
-			login, ok = strings.CutPrefix(resource, prefixCredential)
-		}
-		if !ok || slices.ContainsFunc(t.spec.Logins, func(l v1alpha1.TenantLogin) bool { return l.Name == login }) {
-			continue
-		}
-		o := composite.Get[map[string]any, struct{}](t.Builder, resource, gvk) // Untyped, to fit both kinds.
-		forProvider, _ := o.Spec["forProvider"].(map[string]any)
-		marked := o.Metadata.Annotations[commonv1alpha1.AnnotationRemoved] != "" && forProvider["deletionPolicy"] == string(commonv1alpha1.DeletionDelete)
-		// A removed PGLogin reports Deleting once the provider has revoked its access.
-		ready, _ := o.Conditions.Get(xpv2.TypeReady)
-		hasAccess := gvk == postgresqlv1alpha1.PGLoginGroupVersionKind && ready.Reason != xpv2.ReasonDeleting
-		if forProvider == nil || (marked && !hasAccess) {
-			continue // Crossplane deletes a resource that is not composed.
-		}
-		if hasAccess {
-			revoking = append(revoking, fmt.Sprintf("The removed login %q may still have access: see %s.", login, o))
-		}
-		// Compose the observed spec with the mark. Without it, the provider keeps the role or KV secret.
-		forProvider["deletionPolicy"] = string(commonv1alpha1.DeletionDelete)
-		o.DesiredAnnotations[commonv1alpha1.AnnotationRemoved] = "true"
-		if observed := o.Metadata.Annotations[composite.AnnotationExternalName]; observed != "" {
-			o.DesiredAnnotations[composite.AnnotationExternalName] = observed
-		}
-		o.Compose(o.Spec)
-		o.SetReady(false)
-	}
-	return revoking
+	failure.Message = l.describe(failure.Message)
+	return failure
 }

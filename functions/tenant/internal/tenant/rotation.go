@@ -14,14 +14,18 @@ import (
 	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/v1alpha1"
+	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
 
 // Rotations alternate between two PostgreSQL roles: the first role and its "second login". The
 // unused role gets the new password. The other keeps working for a grace period, the overlap.
 
-// roleState is what the PGDatabase or PGLogin reports about the role of a credential.
-type roleState struct{ loginVerified, ready bool }
+// A roleResource is the PGDatabase or PGLogin that manages the role of a credential.
+type roleResource interface {
+	Ready() bool
+	Current() composite.Conditions
+}
 
 // maxClockSkew is how far rotation.leakedAt can be in the future. A later time would hide all leaks
 // until then.
@@ -48,7 +52,7 @@ func (c *credential) secondLogin() *postgresqlv1alpha1.SecondLogin {
 //
 // A rotation changes both in one update. So one version of the KV secret has the new user name and
 // the new password, and the previous credential keeps working.
-func (c *credential) planRotation(role roleState) {
+func (c *credential) planRotation(role roleResource) {
 	// An import dictates the user name. Otherwise the BaoSecret has it or, if that is new, the provider.
 	c.username = c.roleOf(cmp.Or(c.imported.Username, c.value(keyUsername), c.observed.Login))
 	c.rotation = c.lastRotation()
@@ -65,7 +69,7 @@ func (c *credential) planRotation(role roleState) {
 		c.waitMessage = c.rotationWaitMessage(role)
 	case !scheduled.IsZero() && !scheduled.After(c.tenant.Now):
 		next.ScheduledTime = &metav1.Time{Time: scheduled}
-		c.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.ready), c.rotationWaitMessage(role))
+		c.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.Ready()), c.rotationWaitMessage(role))
 	default:
 		return // No rotation is due.
 	}
@@ -75,9 +79,10 @@ func (c *credential) planRotation(role roleState) {
 }
 
 // rotationWaitMessage is empty if the other role is unused and the current one works.
-func (c *credential) rotationWaitMessage(role roleState) string {
+func (c *credential) rotationWaitMessage(role roleResource) string {
 	previous := c.observed.PreviousLogin
-	currentWorks := role.loginVerified && c.loginIsCurrent() && c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced)
+	loginVerified := role.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified)
+	currentWorks := loginVerified && c.loginIsCurrent() && c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced)
 	switch {
 	case !c.BaoSecret.Exists || c.rotatesInPlace():
 		return "" // No previous password has to keep working.

@@ -81,7 +81,7 @@ func (t *tenant) setCreationStatus(out *composite.Composition, s *v1alpha1.Tenan
 // awaitsFirstLogin reports whether the Tenant has a Secret that was never delivered and verified.
 func (t *tenant) awaitsFirstLogin() bool {
 	ownerIsNew := !t.credential.Written() || t.database.Status.AtProvider.LoginVerifiedTime == nil
-	loginIsNew := func(l *additionalLogin) bool { return l.observed.LoginVerifiedTime == nil && !l.expired() }
+	loginIsNew := func(l *additionalLogin) bool { return l.credential.observed.LoginVerifiedTime == nil && !l.expired() }
 	return ownerIsNew || slices.ContainsFunc(t.logins, loginIsNew)
 }
 
@@ -111,7 +111,7 @@ func (t *tenant) status(phase v1alpha1.TenantPhase) *v1alpha1.TenantStatus {
 	}
 	s.Credential = c.status()
 	for _, l := range t.logins {
-		s.Logins = append(s.Logins, v1alpha1.TenantLoginStatus{Name: l.entry.Name, Credential: l.status()})
+		s.Logins = append(s.Logins, v1alpha1.TenantLoginStatus{Name: l.entry.Name, Credential: l.credential.status()})
 	}
 	return s
 }
@@ -123,7 +123,7 @@ func (t *tenant) deletionPolicy() commonv1alpha1.DeletionPolicy {
 		t.spec.DeletionPolicy, t.database.Spec.ForProvider.DeletionPolicy, t.credential.BaoSecret.Spec.ForProvider.DeletionPolicy,
 	}
 	for _, l := range t.logins {
-		policies = append(policies, l.role.Spec.ForProvider.DeletionPolicy, l.BaoSecret.Spec.ForProvider.DeletionPolicy)
+		policies = append(policies, l.pgLogin.Spec.ForProvider.DeletionPolicy, l.credential.BaoSecret.Spec.ForProvider.DeletionPolicy)
 	}
 	if slices.Contains(policies, commonv1alpha1.DeletionDelete) {
 		return commonv1alpha1.DeletionDelete

@@ -62,7 +62,8 @@ var transientReasons = []xpv2.ConditionReason{
 }
 
 // problem returns a condition for the composite if the condition readyType or Synced of a composed
-// resource has a failure, and otherwise nil. Transient reasons and outdated conditions do not count.
+// resource has a failure, and otherwise nil. Transient reasons and outdated conditions do not
+// count.
 func problem[Spec, Status any](conditionType string, r *composite.Composed[Spec, Status], readyType xpv2.ConditionType) *composite.Condition {
 	if r.Ready() {
 		return nil

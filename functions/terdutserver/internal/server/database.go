@@ -135,7 +135,8 @@ var clusterVersions = map[string]string{
 	v1alpha1.ClusterKindCloudNativePG: "postgresql.cnpg.io/v1",
 }
 
-// A clusterSpec has the fields that the function reads from a PostgreSQL cluster of either operator.
+// A clusterSpec has the fields that the function reads from a PostgreSQL cluster of either
+// operator.
 type clusterSpec struct {
 	// Databases of a Zalando cluster with their owners.
 	Databases map[string]string `json:"databases"`
@@ -253,7 +254,8 @@ func (s *server) tenantDatabase(name string) database {
 	return out
 }
 
-// pgDatabaseOf returns the state of a Tenant's PGDatabase. It is empty until Crossplane has fetched it.
+// pgDatabaseOf returns the state of a Tenant's PGDatabase. It is empty until Crossplane has fetched
+// it.
 func (s *server) pgDatabaseOf(tenant composite.Object[tenantSpec, tenantStatus]) postgresqlv1alpha1.PGDatabaseObservation {
 	xrName := tenant.Metadata.Name
 	isComposite := func(o metav1.OwnerReference) bool { return o.UID != "" && o.UID == tenant.Metadata.UID }

@@ -40,7 +40,8 @@ type terdutTeam struct {
 	settings []*teamSetting
 }
 
-// composeTerdutTeam composes the Team and, when that is ready, the managed resources for its settings.
+// composeTerdutTeam composes the Team and, when that is ready, the managed resources for its
+// settings.
 func composeTerdutTeam(in composite.Input) (*composite.Composition, error) {
 	var spec v1alpha1.TerdutTeamSpec
 	b, err := composite.NewBuilder(in, &spec)
