@@ -89,6 +89,11 @@ func TestProvisionInput(t *testing.T) {
 		"NewSecret":    {"other", rules, plain, plain, "secretRef is immutable while the Secret is provisioned"},
 		"PlainRenamed": {"other", rules, "", " ", ""},
 	}
+	withoutRef := contract(t, secret, rules, plain)
+	delete(withoutRef["spec"].(map[string]any), "secretRef")
+	if got := strings.Join(a.errors(t, withoutRef, nil), "\n"); !strings.Contains(got, "spec.secretRef: Required value") {
+		t.Errorf("without secretRef: got the validation errors %q", got)
+	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			var old map[string]any

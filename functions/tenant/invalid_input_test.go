@@ -60,6 +60,7 @@ func TestBrokenInput(t *testing.T) {
 			want: "composite: spec.secretTemplate.annotations.a: must not contain placeholders"},
 		"LoginName": {xr: xr(with("spec.logins", []any{map[string]any{"name": "a/b", "access": "ReadOnly"}})),
 			want: "composite: spec.logins[0].name: must be a DNS label"},
+		"AllAccounts": {xr: xr(with("spec.access.kubernetes.serviceAccountName", "*")), want: "composite: spec.access.kubernetes.serviceAccountName: must be"},
 		"WindowStart": {xr: xr(with("spec.rotation.window.start", "24:00")), want: "composite: spec.rotation.window.start: must be a time"},
 		"WindowDuration": {xr: xr(with("spec.rotation.window", map[string]any{"start": "02:30", "duration": "30m"})),
 			want: "composite: spec.rotation.window.duration: must be from 1h to 24h"},

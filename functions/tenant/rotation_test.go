@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/types/known/structpb"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 	"github.com/ryuvia/provider-terdut/functions/tenant/internal/tenant"
@@ -211,7 +210,7 @@ func TestSchedule(t *testing.T) {
 
 // instance returns the required ClusterProviderConfig with the provider's last heartbeat.
 func instance(heartbeat time.Time) map[string][]*structpb.Struct {
-	last := heartbeat.Format(metav1.RFC3339Micro)
+	last := heartbeat.Format(time.RFC3339Nano) // Without trailing zeros, as a restore tool can write it.
 	return map[string][]*structpb.Struct{"instance": {object(map[string]any{"status": map[string]any{
 		"heartbeat": map[string]any{"last": last, "next": last},
 	}})}}

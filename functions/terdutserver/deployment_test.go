@@ -153,7 +153,8 @@ func TestRoute(t *testing.T) {
 	says := func(conditions ...string) mod {
 		list := []any{}
 		for i := 0; i < len(conditions); i += 2 {
-			list = append(list, map[string]any{"type": conditions[i], "status": conditions[i+1], "reason": "NoMatchingParent", "observedGeneration": 1})
+			list = append(list, map[string]any{"type": conditions[i], "status": conditions[i+1], "reason": "NoMatchingParent", "observedGeneration": 1,
+				"lastTransitionTime": "2026-01-01t00:00:00z"}) // The API server accepts this spelling, and metav1.Time does not.
 		}
 		return with("status.parents", []any{map[string]any{"conditions": list}})
 	}

@@ -13,7 +13,7 @@ import (
 // OpenBao. The access methods Shared and Namespace use an existing store. The method Kubernetes
 // composes a store for this Tenant only, see ownstore.go.
 
-// access is the result of composeAccess.
+// access is the store through which External Secrets reads the credentials, and its state.
 type access struct {
 	// ready is true if the store of the access method is ready. An existing store always counts as
 	// ready.

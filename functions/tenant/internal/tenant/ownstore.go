@@ -86,7 +86,7 @@ func (o *ownStore) update() {
 	o.setStoreReadiness()
 }
 
-// setStoreReadiness uses WasTrue, because the conditions of a SecretStore have no generation.
+// setStoreReadiness marks the store as ready if it and its role are. The conditions of a SecretStore have no generation.
 func (o *ownStore) setStoreReadiness() {
 	o.store.SetReady(o.store.Conditions.WasTrue(xpv2.TypeReady) && o.role.Ready())
 }
@@ -207,7 +207,7 @@ func (o *ownStore) accountName() string {
 	return o.account.Name
 }
 
-// composeAccount does not use Compose, because a ServiceAccount has no spec.
+// composeAccount composes the ServiceAccount of the store. It has no spec, which Compose needs.
 func (o *ownStore) composeAccount() {
 	t := o.tenant
 	t.Resources[resourceAccount] = composite.Resource{Ready: o.account.Exists, Manifest: t.Encode(map[string]any{

@@ -103,10 +103,11 @@ func (c *credential) automaticRotationWaitMessage(roleReady bool) string {
 // start the rotation later, outside the window. The heartbeat also reveals a wrong clock.
 func (t *tenant) hasRecentHeartbeat() bool {
 	selector := composite.ByName(postgresqlv1alpha1.SchemeGroupVersion.WithKind(composite.ClusterProviderConfig), "", t.spec.InstanceRef.Name)
-	configs, _ := composite.Require[struct{}, postgresqlv1alpha1.ProviderConfigStatus](t.Builder, "instance", selector)
-	if len(configs) == 0 {
-		return false
+	type status struct { // An invalid time must only delay the rotation, so it is decoded as a string.
+		Heartbeat struct {
+			Last string `json:"last"`
+		} `json:"heartbeat"`
 	}
-	heartbeat := configs[0].Status.Heartbeat
-	return heartbeat != nil && t.Now.Sub(heartbeat.Last.Time) <= maxHeartbeatAge
+	configs, _ := composite.Require[struct{}, status](t.Builder, "instance", selector)
+	return len(configs) > 0 && t.Now.Sub(composite.Time(configs[0].Status.Heartbeat.Last)) <= maxHeartbeatAge
 }

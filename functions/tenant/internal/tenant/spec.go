@@ -48,9 +48,14 @@ func setDefaults(spec *v1alpha1.TenantSpec, subject composite.Subject) {
 }
 
 // validate repeats the rules of the schema that the function itself depends on: those that protect
-// secrets, and those without which a rotation has no slot. The API server checks all others.
+// secrets, and those of the rotation window. The API server checks all others.
 func validate(spec v1alpha1.TenantSpec) error {
 	errs := []error{validateSecretTemplate(spec.SecretTemplate), validateWindow("spec", spec.Rotation)}
+	if a := spec.Access; a != nil && a.Kubernetes != nil && a.Kubernetes.ServiceAccountName != nil {
+		if len(validation.IsDNS1123Subdomain(*a.Kubernetes.ServiceAccountName)) > 0 { // In OpenBao, * means all ServiceAccounts.
+			return errors.New("spec.access.kubernetes.serviceAccountName: must be a DNS subdomain")
+		}
+	}
 	for i, l := range spec.Logins {
 		path := fmt.Sprintf("spec.logins[%d]", i)
 		if len(validation.IsDNS1123Label(l.Name)) > 0 { // The name is part of a path in OpenBao.

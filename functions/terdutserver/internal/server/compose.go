@@ -61,10 +61,10 @@ var transientReasons = []xpv2.ConditionReason{
 	xpv2.ReasonCreating, xpv2.ReasonDeleting, oncallv1alpha1.ReasonWaitingForTeam, oncallv1alpha1.ReasonConfigNotReady, v1alpha1.ReasonWaiting, "",
 }
 
-// problem returns a condition for the composite if the condition readyType or Synced of a composed
+// findFailure returns a condition for the composite if the condition readyType or Synced of a composed
 // resource has a failure, and otherwise nil. Transient reasons and outdated conditions do not
 // count.
-func problem[Spec, Status any](conditionType string, r *composite.Composed[Spec, Status], readyType xpv2.ConditionType) *composite.Condition {
+func findFailure[Spec, Status any](conditionType string, r *composite.Composed[Spec, Status], readyType xpv2.ConditionType) *composite.Condition {
 	if r.Ready() {
 		return nil
 	}

@@ -58,7 +58,7 @@ func (s *server) composeCredential() {
 		check.ComposeWithHash(map[string]any{"forProvider": map[string]any{
 			"secretRef": map[string]any{"name": ref.Name}, "requiredKeys": []any{map[string]any{"name": ref.Key, "nonEmpty": false}},
 		}})
-		check.SetReady(true) // Whatever its result is: credentialCondition reports that.
+		check.SetReady(true) // A failed check also counts as ready. credentialCondition reports the result.
 	}
 	s.credential.secret = ref.Name
 	s.credential.exists, s.credential.checked = check.Current().Get(secretsv1alpha1.TypeSecretExists)

@@ -31,7 +31,7 @@ type server struct {
 	// teams are the TerdutTeams, in the order of the spec.
 	teams []*composite.Composed[struct{}, v1alpha1.TerdutTeamStatus]
 	// namesFree is true if no other objects have the names of the Service, the Bootstrap and the
-	// ProviderConfig. Nothing is created before.
+	// ProviderConfig. The function creates no resource until then.
 	namesFree bool
 
 	database database
@@ -219,7 +219,7 @@ func (s *server) teamsCondition() composite.Condition {
 	const ct = v1alpha1.TypeTeamsReady
 	ready := s.bootstrap.Ready() && s.config.UpToDate
 	for _, team := range s.teams {
-		if c := problem(ct, team, v1alpha1.TypeTeamReady); c != nil { // Crossplane sets Ready without a cause.
+		if c := findFailure(ct, team, v1alpha1.TypeTeamReady); c != nil { // Crossplane sets Ready without a cause.
 			return *c
 		}
 		ready = ready && team.Ready()

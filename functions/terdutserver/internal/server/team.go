@@ -110,11 +110,11 @@ func (t *terdutTeam) composeSetting(gvk schema.GroupVersionKind, resource, entry
 // the first problem.
 func (t *terdutTeam) condition() composite.Condition {
 	const ct = v1alpha1.TypeTeamReady
-	if c := problem(ct, t.team, xpv2.TypeReady); c != nil {
+	if c := findFailure(ct, t.team, xpv2.TypeReady); c != nil {
 		return *c
 	}
 	for _, setting := range t.settings {
-		if c := problem(ct, setting, xpv2.TypeReady); c != nil {
+		if c := findFailure(ct, setting, xpv2.TypeReady); c != nil {
 			return *c
 		}
 	}

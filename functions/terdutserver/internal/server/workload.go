@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
@@ -294,8 +293,16 @@ func failureReason(d *deployment) string {
 // A routeStatus has the conditions of an HTTPRoute for each Gateway.
 type routeStatus struct {
 	Parents []struct {
-		Conditions []metav1.Condition `json:"conditions"`
+		Conditions []routeCondition `json:"conditions"`
 	} `json:"parents"`
+}
+
+// A routeCondition has no time, because a Gateway can write one that metav1.Time cannot decode.
+type routeCondition struct {
+	Type               string                 `json:"type"`
+	Status             metav1.ConditionStatus `json:"status"`
+	Reason             string                 `json:"reason"`
+	ObservedGeneration int64                  `json:"observedGeneration"`
 }
 
 // routeAccepted reports whether the Gateway accepts the HTTPRoute. The rejection is empty until the
@@ -305,11 +312,12 @@ func (s *server) routeAccepted() (accepted bool, rejection string) {
 	accepted = len(r.Status.Parents) > 0
 	for _, p := range r.Status.Parents {
 		for _, conditionType := range []string{"Accepted", "ResolvedRefs"} {
-			switch c := meta.FindStatusCondition(p.Conditions, conditionType); {
-			case c == nil || c.ObservedGeneration != r.Metadata.Generation:
+			i := slices.IndexFunc(p.Conditions, func(c routeCondition) bool { return c.Type == conditionType })
+			switch {
+			case i < 0 || p.Conditions[i].ObservedGeneration != r.Metadata.Generation:
 				accepted = false
-			case c.Status != metav1.ConditionTrue:
-				return false, c.Reason
+			case p.Conditions[i].Status != metav1.ConditionTrue:
+				return false, p.Conditions[i].Reason
 			}
 		}
 	}
