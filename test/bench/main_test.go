@@ -5,13 +5,17 @@ package bench
 
 import (
 	"context"
+	"crypto/rand"
+	"flag"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -30,6 +34,9 @@ const pollInterval = 50 * time.Millisecond
 var p onplane.Product
 
 func TestMain(m *testing.M) {
+	if flag.Parse(); flag.Lookup("test.bench").Value.String() == "" {
+		return // There are only benchmarks, so nothing needs a control plane.
+	}
 	os.Exit(onplane.Tests{
 		Name: "bench", Started: func(started onplane.Product) { p = started },
 		Options: func(string) (product.Options, error) {
@@ -52,8 +59,10 @@ type scenario struct {
 func newScenario(b *testing.B) scenario {
 	b.ReportMetric(0, "ns/op") // This hides the total time, which includes the set-up.
 	c, err := cache.New(p.Plane.Config(), cache.Options{Scheme: p.Client.Scheme()})
-	s := scenario{B: b, ns: p.NewNamespace(b), cache: c}
+	s := scenario{B: b, ns: "bench-" + strings.ToLower(rand.Text()), cache: c}
 	s.must(err)
+	// The namespace stays, because its deletion would slow down the next benchmark.
+	s.must(p.Client.Create(b.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 	go c.Start(b.Context()) // Reads from a cache that does not start fail.
 	c.WaitForCacheSync(b.Context())
 	s.superuser, err = p.Plane.Postgres.Connect(b.Context(), "postgres")

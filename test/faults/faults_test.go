@@ -75,6 +75,14 @@ func recordWrites(t *testing.T) map[operation][]point {
 			common[op] = slices.DeleteFunc(common[op], func(w point) bool { return !slices.Contains(writes, w) })
 		}
 		t.Logf("%s: %d writes: %v", op, len(common[op]), common[op])
+		if len(common[op]) == 0 {
+			t.Errorf("%s: the proxies have recognised no write", op)
+		}
+	}
+	for _, s := range []server{serverPG, serverKV, serverAPI} {
+		if !slices.ContainsFunc(common[operations[0]], func(w point) bool { return w.server == s }) {
+			t.Errorf("%s: the proxy has recognised no write to %s", operations[0], s)
+		}
 	}
 	return common
 }

@@ -149,6 +149,7 @@ func TestReconcile(t *testing.T) {
 	if err := r.Kill("provider-sleep"); err != nil {
 		t.Fatal(err)
 	}
+	defer time.AfterFunc(time.Minute, rec.queue.ShutDown).Stop() // Get blocks if nothing is enqueued.
 	if req, _ := rec.queue.Get(); req.Name != pr.Name {
 		t.Errorf("the end of the process enqueues %q, want %q", req.Name, pr.Name)
 	}

@@ -60,6 +60,9 @@ func record(ctx context.Context, p *product.Product, file string) error {
 		}
 		steps = append(steps, step{command: command, output: string(output), took: time.Since(start)})
 	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o750); err != nil {
+		return err
+	}
 	return os.WriteFile(file, render(steps), 0o644)
 }
 
