@@ -14,8 +14,11 @@ package apis
 // Go types for the Terraform provider. upjet runs goimports from the PATH.
 //go:generate sh -c "PATH=\"$(dirname \"$(go tool -modfile=../cluster/tools/generate/go.mod -n goimports)\"):$PATH\" go run ./internal/upjetgen --output=openbao/access --hack=../hack"
 
+// List types and the registration of kinds. upjet has generated those of openbao/access.
+//go:generate go run ./internal/kindgen register v1alpha1 oncall/v1alpha1 openbao/v1alpha1 postgresql/v1alpha1 secrets/v1alpha1
+
 // Accessors of managed resources and provider configs.
-//go:generate go run ./internal/accessorgen oncall/v1alpha1 openbao/v1alpha1 openbao/access/v1alpha1 postgresql/v1alpha1 secrets/v1alpha1
+//go:generate go run ./internal/kindgen accessors oncall/v1alpha1 openbao/v1alpha1 openbao/access/v1alpha1 postgresql/v1alpha1 secrets/v1alpha1
 
 // Deep copies of all kinds.
 //go:generate go tool -modfile=../cluster/tools/generate/go.mod controller-gen object:headerFile=../hack/boilerplate.go.txt paths=./...

@@ -59,20 +59,3 @@ type SecretContract struct {
 	Spec   SecretContractSpec   `json:"spec"`
 	Status SecretContractStatus `json:"status,omitempty"`
 }
-
-// SecretContractList contains a list of SecretContract.
-//
-// +kubebuilder:object:root=true
-type SecretContractList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []SecretContract `json:"items"`
-}
-
-// SecretContractGroupVersionKind identifies the kind.
-var SecretContractGroupVersionKind = SchemeGroupVersion.WithKind("SecretContract")
-
-func init() {
-	SchemeBuilder.Register(&SecretContract{}, &SecretContractList{})
-}

@@ -479,20 +479,3 @@ type Tenant struct {
 	Spec   TenantSpec   `json:"spec,omitempty"`
 	Status TenantStatus `json:"status,omitempty"`
 }
-
-// TenantList contains a list of Tenant.
-//
-// +kubebuilder:object:root=true
-type TenantList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []Tenant `json:"items"`
-}
-
-// TenantGroupVersionKind identifies the kind.
-var TenantGroupVersionKind = SchemeGroupVersion.WithKind("Tenant")
-
-func init() {
-	SchemeBuilder.Register(&Tenant{}, &TenantList{})
-}

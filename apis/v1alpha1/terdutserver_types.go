@@ -158,20 +158,3 @@ type TerdutServer struct {
 	Spec   TerdutServerSpec   `json:"spec,omitempty"`
 	Status TerdutServerStatus `json:"status,omitempty"`
 }
-
-// TerdutServerList contains a list of TerdutServer.
-//
-// +kubebuilder:object:root=true
-type TerdutServerList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []TerdutServer `json:"items"`
-}
-
-// TerdutServerGroupVersionKind identifies the kind.
-var TerdutServerGroupVersionKind = SchemeGroupVersion.WithKind("TerdutServer")
-
-func init() {
-	SchemeBuilder.Register(&TerdutServer{}, &TerdutServerList{})
-}

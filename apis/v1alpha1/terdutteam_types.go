@@ -96,20 +96,3 @@ type TerdutTeam struct {
 	Spec   TerdutTeamSpec   `json:"spec"`
 	Status TerdutTeamStatus `json:"status,omitempty"`
 }
-
-// TerdutTeamList contains a list of TerdutTeam.
-//
-// +kubebuilder:object:root=true
-type TerdutTeamList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []TerdutTeam `json:"items"`
-}
-
-// TerdutTeamGroupVersionKind identifies the kind.
-var TerdutTeamGroupVersionKind = SchemeGroupVersion.WithKind("TerdutTeam")
-
-func init() {
-	SchemeBuilder.Register(&TerdutTeam{}, &TerdutTeamList{})
-}

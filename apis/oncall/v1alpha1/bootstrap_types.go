@@ -82,6 +82,9 @@ type BootstrapSpec struct {
 	ForProvider BootstrapParameters `json:"forProvider"`
 }
 
+// TypeBootstrapped is true when the provider has a service account and a valid API key.
+const TypeBootstrapped xpv2.ConditionType = "Bootstrapped"
+
 // A BootstrapStatus is the observed state of a Bootstrap.
 type BootstrapStatus struct {
 	xpv2.ManagedResourceStatus `json:",inline"`
@@ -108,24 +111,4 @@ type Bootstrap struct {
 
 	Spec   BootstrapSpec   `json:"spec"`
 	Status BootstrapStatus `json:"status,omitempty"`
-}
-
-// BootstrapList contains a list of Bootstrap.
-//
-// +kubebuilder:object:root=true
-type BootstrapList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []Bootstrap `json:"items"`
-}
-
-// BootstrapKind is the kind's name.
-const BootstrapKind = "Bootstrap"
-
-// BootstrapGroupVersionKind identifies the kind.
-var BootstrapGroupVersionKind = SchemeGroupVersion.WithKind(BootstrapKind)
-
-func init() {
-	SchemeBuilder.Register(&Bootstrap{}, &BootstrapList{})
 }

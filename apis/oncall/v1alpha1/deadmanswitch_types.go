@@ -49,6 +49,9 @@ type DeadmanSwitchSpec struct {
 	ForProvider DeadmanSwitchParameters `json:"forProvider"`
 }
 
+// TypeSwitchReady is true when the switch on the server matches the spec.
+const TypeSwitchReady xpv2.ConditionType = "SwitchReady"
+
 // A DeadmanSwitchStatus is the observed state of a DeadmanSwitch.
 type DeadmanSwitchStatus struct {
 	xpv2.ManagedResourceStatus `json:",inline"`
@@ -74,24 +77,4 @@ type DeadmanSwitch struct {
 
 	Spec   DeadmanSwitchSpec   `json:"spec"`
 	Status DeadmanSwitchStatus `json:"status,omitempty"`
-}
-
-// DeadmanSwitchList contains a list of DeadmanSwitch.
-//
-// +kubebuilder:object:root=true
-type DeadmanSwitchList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []DeadmanSwitch `json:"items"`
-}
-
-// DeadmanSwitchKind is the kind's name.
-const DeadmanSwitchKind = "DeadmanSwitch"
-
-// DeadmanSwitchGroupVersionKind identifies the kind.
-var DeadmanSwitchGroupVersionKind = SchemeGroupVersion.WithKind(DeadmanSwitchKind)
-
-func init() {
-	SchemeBuilder.Register(&DeadmanSwitch{}, &DeadmanSwitchList{})
 }

@@ -85,6 +85,9 @@ type EscalationPolicySpec struct {
 	ForProvider EscalationPolicyParameters `json:"forProvider"`
 }
 
+// TypePolicyReady is true when the team's policy on the server matches the spec.
+const TypePolicyReady xpv2.ConditionType = "PolicyReady"
+
 // An EscalationPolicyStatus is the observed state of an EscalationPolicy.
 type EscalationPolicyStatus struct {
 	xpv2.ManagedResourceStatus `json:",inline"`
@@ -111,24 +114,4 @@ type EscalationPolicy struct {
 
 	Spec   EscalationPolicySpec   `json:"spec"`
 	Status EscalationPolicyStatus `json:"status,omitempty"`
-}
-
-// EscalationPolicyList contains a list of EscalationPolicy.
-//
-// +kubebuilder:object:root=true
-type EscalationPolicyList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []EscalationPolicy `json:"items"`
-}
-
-// EscalationPolicyKind is the kind's name.
-const EscalationPolicyKind = "EscalationPolicy"
-
-// EscalationPolicyGroupVersionKind identifies the kind.
-var EscalationPolicyGroupVersionKind = SchemeGroupVersion.WithKind(EscalationPolicyKind)
-
-func init() {
-	SchemeBuilder.Register(&EscalationPolicy{}, &EscalationPolicyList{})
 }

@@ -68,6 +68,10 @@ type IntegrationSpec struct {
 	ForProvider IntegrationParameters `json:"forProvider"`
 }
 
+// TypeIntegrationReady is true when the integration on the server matches the spec, and its Secret
+// contains the webhook.
+const TypeIntegrationReady xpv2.ConditionType = "IntegrationReady"
+
 // An IntegrationStatus is the observed state of an Integration.
 type IntegrationStatus struct {
 	xpv2.ManagedResourceStatus `json:",inline"`
@@ -105,24 +109,4 @@ func WebhookSecretName(prefix string) string {
 	const suffix = "-terdut-webhook"
 	length := min(len(prefix), validation.DNS1123SubdomainMaxLength-len(suffix))
 	return strings.TrimRight(prefix[:length], "-.") + suffix
-}
-
-// IntegrationList contains a list of Integration.
-//
-// +kubebuilder:object:root=true
-type IntegrationList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []Integration `json:"items"`
-}
-
-// IntegrationKind is the kind's name.
-const IntegrationKind = "Integration"
-
-// IntegrationGroupVersionKind identifies the kind.
-var IntegrationGroupVersionKind = SchemeGroupVersion.WithKind(IntegrationKind)
-
-func init() {
-	SchemeBuilder.Register(&Integration{}, &IntegrationList{})
 }

@@ -122,6 +122,9 @@ type ServerObservation struct {
 	TLS string `json:"tls,omitempty"`
 }
 
+// TypeHealthy is true when the last health check succeeded and the server accepted the credentials.
+const TypeHealthy xpv2.ConditionType = "Healthy"
+
 // A ProviderConfigStatus is the observed state of a provider config.
 type ProviderConfigStatus struct {
 	xpv2.ProviderConfigStatus `json:",inline"`
@@ -152,16 +155,6 @@ type ProviderConfig struct {
 	Status ProviderConfigStatus `json:"status,omitempty"`
 }
 
-// ProviderConfigList contains a list of ProviderConfig.
-//
-// +kubebuilder:object:root=true
-type ProviderConfigList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []ProviderConfig `json:"items"`
-}
-
 // A ClusterProviderConfig configures access to an on-call server for Teams of the namespaces in
 // allowedTeams. Administrators manage it.
 //
@@ -178,49 +171,4 @@ type ClusterProviderConfig struct {
 
 	Spec   ClusterProviderConfigSpec `json:"spec"`
 	Status ProviderConfigStatus      `json:"status,omitempty"`
-}
-
-// ClusterProviderConfigList contains a list of ClusterProviderConfig.
-//
-// +kubebuilder:object:root=true
-type ClusterProviderConfigList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []ClusterProviderConfig `json:"items"`
-}
-
-// A ProviderConfigUsage records that a managed resource uses a ProviderConfig or
-// ClusterProviderConfig. It is for information only.
-//
-// +kubebuilder:object:root=true
-// +kubebuilder:printcolumn:name="CONFIG-KIND",type="string",JSONPath=".providerConfigRef.kind"
-// +kubebuilder:printcolumn:name="CONFIG-NAME",type="string",JSONPath=".providerConfigRef.name"
-// +kubebuilder:printcolumn:name="RESOURCE-KIND",type="string",JSONPath=".resourceRef.kind"
-// +kubebuilder:printcolumn:name="RESOURCE-NAME",type="string",JSONPath=".resourceRef.name"
-// +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
-// +kubebuilder:resource:scope=Namespaced,categories={crossplane,provider,terdut}
-type ProviderConfigUsage struct {
-	metav1.TypeMeta   `json:",inline"`
-	metav1.ObjectMeta `json:"metadata,omitempty"`
-
-	xpv2.TypedProviderConfigUsage `json:",inline"`
-}
-
-// ProviderConfigUsageList contains a list of ProviderConfigUsage.
-//
-// +kubebuilder:object:root=true
-type ProviderConfigUsageList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []ProviderConfigUsage `json:"items"`
-}
-
-func init() {
-	SchemeBuilder.Register(
-		&ProviderConfig{}, &ProviderConfigList{},
-		&ClusterProviderConfig{}, &ClusterProviderConfigList{},
-		&ProviderConfigUsage{}, &ProviderConfigUsageList{},
-	)
 }

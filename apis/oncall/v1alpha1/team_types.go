@@ -88,6 +88,9 @@ type TeamSpec struct {
 	ForProvider ServerTeamParameters `json:"forProvider,omitempty"`
 }
 
+// TypeTeamReady is true when the team on the server matches the spec, and its API key is valid.
+const TypeTeamReady xpv2.ConditionType = "TeamReady"
+
 // A TeamStatus is the observed state of a Team.
 type TeamStatus struct {
 	xpv2.ManagedResourceStatus `json:",inline"`
@@ -114,24 +117,4 @@ type Team struct {
 
 	Spec   TeamSpec   `json:"spec"`
 	Status TeamStatus `json:"status,omitempty"`
-}
-
-// TeamList contains a list of Team.
-//
-// +kubebuilder:object:root=true
-type TeamList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []Team `json:"items"`
-}
-
-// TeamKind is the kind's name.
-const TeamKind = "Team"
-
-// TeamGroupVersionKind identifies the kind.
-var TeamGroupVersionKind = SchemeGroupVersion.WithKind(TeamKind)
-
-func init() {
-	SchemeBuilder.Register(&Team{}, &TeamList{})
 }

@@ -190,6 +190,10 @@ type BaoSecretSpec struct {
 	ForProvider BaoSecretParameters `json:"forProvider"`
 }
 
+// TypeKVSecretReady is true when this object owns the secret in OpenBao, and the secret has all keys
+// of the spec.
+const TypeKVSecretReady xpv2.ConditionType = "KVSecretReady"
+
 // A BaoSecretStatus is the observed state of a BaoSecret.
 //
 // +structType=atomic
@@ -217,24 +221,4 @@ type BaoSecret struct {
 
 	Spec   BaoSecretSpec   `json:"spec"`
 	Status BaoSecretStatus `json:"status,omitempty"`
-}
-
-// BaoSecretList contains a list of BaoSecret.
-//
-// +kubebuilder:object:root=true
-type BaoSecretList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []BaoSecret `json:"items"`
-}
-
-// BaoSecretKind is the kind's name.
-const BaoSecretKind = "BaoSecret"
-
-// BaoSecretGroupVersionKind identifies the kind.
-var BaoSecretGroupVersionKind = SchemeGroupVersion.WithKind(BaoSecretKind)
-
-func init() {
-	SchemeBuilder.Register(&BaoSecret{}, &BaoSecretList{})
 }

@@ -334,6 +334,28 @@ type PGDatabaseSpec struct {
 	ForProvider PGDatabaseParameters `json:"forProvider"`
 }
 
+// Condition types of a PGDatabase, in the order in which they become true. A PGLogin has RoleReady and
+// LoginVerified.
+const (
+	// TypePreflightPassed is true when the database can be created: its names are free or owned by
+	// this object, and its extensions are available.
+	TypePreflightPassed xpv2.ConditionType = "PreflightPassed"
+	// TypeRoleReady is true when the role matches the spec and has the password of passwordFrom. The
+	// role of a PGLogin also has its access.
+	TypeRoleReady xpv2.ConditionType = "RoleReady"
+	// TypeDatabaseReady is true when the database matches the spec, and CONNECT is revoked from
+	// PUBLIC.
+	TypeDatabaseReady xpv2.ConditionType = "DatabaseReady"
+	// TypeExtensionsReady is true when every extension is installed in its schema and version.
+	TypeExtensionsReady xpv2.ConditionType = "ExtensionsReady"
+	// TypeLoginVerified is true when a login with the credentials in the Secret of loginCheck
+	// succeeded.
+	TypeLoginVerified xpv2.ConditionType = "LoginVerified"
+	// TypeVerificationDelayed is true while there is no free connection to check the login and the
+	// extensions again. Ready does not depend on it.
+	TypeVerificationDelayed xpv2.ConditionType = "VerificationDelayed"
+)
+
 // A PGDatabaseStatus is the observed state of a PGDatabase.
 //
 // +structType=atomic
@@ -363,24 +385,4 @@ type PGDatabase struct {
 
 	Spec   PGDatabaseSpec   `json:"spec"`
 	Status PGDatabaseStatus `json:"status,omitempty"`
-}
-
-// PGDatabaseList contains a list of PGDatabase.
-//
-// +kubebuilder:object:root=true
-type PGDatabaseList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []PGDatabase `json:"items"`
-}
-
-// PGDatabaseKind is the kind's name.
-const PGDatabaseKind = "PGDatabase"
-
-// PGDatabaseGroupVersionKind identifies the kind.
-var PGDatabaseGroupVersionKind = SchemeGroupVersion.WithKind(PGDatabaseKind)
-
-func init() {
-	SchemeBuilder.Register(&PGDatabase{}, &PGDatabaseList{})
 }

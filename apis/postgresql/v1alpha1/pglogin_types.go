@@ -125,23 +125,3 @@ type PGLogin struct {
 	Spec   PGLoginSpec   `json:"spec"`
 	Status PGLoginStatus `json:"status,omitempty"`
 }
-
-// PGLoginList contains a list of PGLogin.
-//
-// +kubebuilder:object:root=true
-type PGLoginList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []PGLogin `json:"items"`
-}
-
-// PGLoginKind is the kind's name.
-const PGLoginKind = "PGLogin"
-
-// PGLoginGroupVersionKind identifies the kind.
-var PGLoginGroupVersionKind = SchemeGroupVersion.WithKind(PGLoginKind)
-
-func init() {
-	SchemeBuilder.Register(&PGLogin{}, &PGLoginList{})
-}

@@ -74,23 +74,3 @@ type SecretAccessGrant struct {
 
 	Spec SecretAccessGrantSpec `json:"spec"`
 }
-
-// SecretAccessGrantList contains a list of SecretAccessGrant.
-//
-// +kubebuilder:object:root=true
-type SecretAccessGrantList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []SecretAccessGrant `json:"items"`
-}
-
-// SecretAccessGrantKind is the kind's name.
-const SecretAccessGrantKind = "SecretAccessGrant"
-
-// SecretAccessGrantGroupVersionKind identifies the kind.
-var SecretAccessGrantGroupVersionKind = SchemeGroupVersion.WithKind(SecretAccessGrantKind)
-
-func init() {
-	SchemeBuilder.Register(&SecretAccessGrant{}, &SecretAccessGrantList{})
-}

@@ -70,23 +70,3 @@ type SecretCheck struct {
 	Spec   SecretCheckSpec   `json:"spec"`
 	Status SecretCheckStatus `json:"status,omitempty"`
 }
-
-// SecretCheckList contains a list of SecretCheck.
-//
-// +kubebuilder:object:root=true
-type SecretCheckList struct {
-	metav1.TypeMeta `json:",inline"`
-	metav1.ListMeta `json:"metadata,omitempty"`
-
-	Items []SecretCheck `json:"items"`
-}
-
-// SecretCheckKind is the kind's name.
-const SecretCheckKind = "SecretCheck"
-
-// SecretCheckGroupVersionKind identifies the kind.
-var SecretCheckGroupVersionKind = SchemeGroupVersion.WithKind(SecretCheckKind)
-
-func init() {
-	SchemeBuilder.Register(&SecretCheck{}, &SecretCheckList{})
-}
