@@ -1,6 +1,9 @@
 package v1alpha1
 
-import openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+import (
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
+	openbaov1alpha1 "github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
+)
 
 // A ProvisionedKey is a key of a Secret that is created for the contract.
 //
@@ -24,9 +27,7 @@ type ProvisionedKey struct {
 // A ContractRotation requests new values.
 type ContractRotation struct {
 	// Trigger is any string. When you change it, all generated values are generated again.
-	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._:-]*$`
-	Trigger string `json:"trigger"`
+	Trigger commonv1alpha1.RotationTrigger `json:"trigger"`
 }
 
 // A Provision creates the Secret from a secret in OpenBao, with an ExternalSecret. The Secret is

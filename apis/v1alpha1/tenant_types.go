@@ -33,10 +33,7 @@ type KubernetesAccess struct {
 	// ServiceAccountName is the ServiceAccount of this namespace that External Secrets logs in as.
 	// Default: a new ServiceAccount for this purpose.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
-	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
+	ServiceAccountName *commonv1alpha1.ObjectName `json:"serviceAccountName,omitempty"`
 }
 
 // SharedAccess reads the credential through a store that can read the secrets of all namespaces.
@@ -80,9 +77,7 @@ type RotationWindow struct {
 type TenantRotation struct {
 	// Trigger is any string. When you change it, the Tenant gets a new credential.
 	// +optional
-	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._:-]*$`
-	Trigger string `json:"trigger,omitempty"`
+	Trigger commonv1alpha1.RotationTrigger `json:"trigger,omitempty"`
 	// LeakedAt reports a leak: set it to the current time. The current and the previous credential and
 	// their sessions end at once, and the Secret gets a new one. Only a later time repeats this.
 	// +optional
@@ -146,9 +141,6 @@ type AnnotationValue string
 // +kubebuilder:validation:XValidation:rule="!self.matches('(?s)[{][{] ?[.]ca.*[{][{] ?[.]ca')",message="a value can have {{ .ca }} only once, because it can be large"
 type SecretValue string
 
-// A TenantExtension is a PostgreSQL extension to install.
-type TenantExtension = postgresqlv1alpha1.Extension
-
 // A TenantLogin is an additional login role of the database.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.secretName) == has(oldSelf.secretName)",message="secretName is immutable"
@@ -171,18 +163,12 @@ type TenantLogin struct {
 	// limit.
 	// +optional
 	// +kubebuilder:default=50
-	// +kubebuilder:validation:Minimum=-1
-	// +kubebuilder:validation:Maximum=262143
-	// +kubebuilder:validation:XValidation:rule="self != 0",message="connectionLimit 0 would block all connections: use -1 for no limit"
-	ConnectionLimit *int32 `json:"connectionLimit,omitempty"`
+	ConnectionLimit *commonv1alpha1.ConnectionLimit `json:"connectionLimit,omitempty"`
 	// SecretName is the Secret of this namespace that receives the credentials. Default:
 	// <tenant>-db-<name>.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="secretName is immutable"
-	SecretName *string `json:"secretName,omitempty"`
+	SecretName *commonv1alpha1.ObjectName `json:"secretName,omitempty"`
 	// Rotation replaces the user name and the password of this login.
 	// +optional
 	Rotation *TenantRotation `json:"rotation,omitempty"`
@@ -222,25 +208,21 @@ type TenantSpec struct {
 	// Database is the name of the database, at most 63 bytes. Default: a unique name made from the
 	// namespace and the name of the Tenant.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="database is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="database must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="!(self in ['postgres', 'template0', 'template1'])",message="database is a system database of PostgreSQL"
 	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="database must not contain NUL"
 	// +kubebuilder:validation:XValidation:rule="!self.matches('[\\\\x{7f}-\\\\x{9f}]')",message="database must not contain the control characters U+007F to U+009F"
-	Database *string `json:"database,omitempty"`
+	Database *commonv1alpha1.PGIdentifier `json:"database,omitempty"`
 	// Owner is the name of the login role that owns the database, at most 63 bytes. Default: the
 	// name of the database.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="owner is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="owner must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="!self.startsWith('pg_') && !(self in ['public', 'none', 'postgres'])",message="owner is reserved by PostgreSQL"
 	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="owner must not contain NUL"
 	// +kubebuilder:validation:XValidation:rule="!self.matches('[\\\\x{7f}-\\\\x{9f}]')",message="owner must not contain the control characters U+007F to U+009F"
-	Owner *string `json:"owner,omitempty"`
+	Owner *commonv1alpha1.PGIdentifier `json:"owner,omitempty"`
 	// Template is a name in templates of the ClusterProviderConfig, or template0. The database starts
 	// as a copy of it. Default: the entry named default, or else template0.
 	// +optional
@@ -280,21 +262,15 @@ type TenantSpec struct {
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=64
-	Extensions []TenantExtension `json:"extensions,omitempty"`
+	Extensions []postgresqlv1alpha1.Extension `json:"extensions,omitempty"`
 	// ConnectionLimit is how many connections the owner role can have at the same time. -1 means no
 	// limit. Default: 50.
 	// +optional
-	// +kubebuilder:validation:Minimum=-1
-	// +kubebuilder:validation:Maximum=262143
-	// +kubebuilder:validation:XValidation:rule="self != 0",message="connectionLimit 0 would block all connections: use -1 for no limit"
-	ConnectionLimit *int32 `json:"connectionLimit,omitempty"`
+	ConnectionLimit *commonv1alpha1.ConnectionLimit `json:"connectionLimit,omitempty"`
 	// SecretName is the Secret of this namespace that receives the credentials. Default: <name>-db.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="secretName is immutable"
-	SecretName *string `json:"secretName,omitempty"`
+	SecretName *commonv1alpha1.ObjectName `json:"secretName,omitempty"`
 	// Import has the options for a database that already exists. An administrator must allow the
 	// import, which also works without this field. The owner role then keeps its password and
 	// connection limit.

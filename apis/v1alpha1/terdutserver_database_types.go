@@ -48,21 +48,14 @@ type PostgresClusterReference struct {
 	// +kubebuilder:validation:Enum=postgresql;Cluster
 	Kind string `json:"kind,omitempty"`
 	// Name of the cluster.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
-	Name string `json:"name"`
+	Name commonv1alpha1.ObjectName `json:"name"`
 	// Database in the cluster. Default: the database in the spec of the cluster, if there is only
 	// one.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	Database *string `json:"database,omitempty"`
+	Database *commonv1alpha1.PGIdentifier `json:"database,omitempty"`
 	// User to log in as. Default: the owner of the database in the spec of the cluster.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	User *string `json:"user,omitempty"`
+	User *commonv1alpha1.PGIdentifier `json:"user,omitempty"`
 	// Host of the primary server. Default: NAME.NAMESPACE.svc for a postgresql,
 	// NAME-rw.NAMESPACE.svc for a Cluster.
 	// +optional

@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
@@ -76,9 +77,6 @@ type ServerIntegration struct {
 	// SecretName is the Secret of this namespace that receives the webhook, at the keys url and
 	// key. Default: TEAM-INTEGRATION-terdut-webhook, with the prefix SERVER- in a TerdutServer.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="secretName is immutable"
-	SecretName string `json:"secretName,omitempty"`
+	SecretName commonv1alpha1.ObjectName `json:"secretName,omitempty"`
 }

@@ -67,7 +67,7 @@ func (in *KubernetesAccess) DeepCopyInto(out *KubernetesAccess) {
 	*out = *in
 	if in.ServiceAccountName != nil {
 		in, out := &in.ServiceAccountName, &out.ServiceAccountName
-		*out = new(string)
+		*out = new(commonv1alpha1.ObjectName)
 		**out = **in
 	}
 }
@@ -102,12 +102,12 @@ func (in *PostgresClusterReference) DeepCopyInto(out *PostgresClusterReference) 
 	*out = *in
 	if in.Database != nil {
 		in, out := &in.Database, &out.Database
-		*out = new(string)
+		*out = new(commonv1alpha1.PGIdentifier)
 		**out = **in
 	}
 	if in.User != nil {
 		in, out := &in.User, &out.User
-		*out = new(string)
+		*out = new(commonv1alpha1.PGIdentifier)
 		**out = **in
 	}
 	if in.Host != nil {
@@ -152,7 +152,7 @@ func (in *Provision) DeepCopyInto(out *Provision) {
 	if in.Rotation != nil {
 		in, out := &in.Rotation, &out.Rotation
 		*out = new(ContractRotation)
-		**out = **in
+		(*in).DeepCopyInto(*out)
 	}
 }
 
@@ -867,12 +867,14 @@ func (in *TeamSettings) DeepCopyInto(out *TeamSettings) {
 	if in.Integrations != nil {
 		in, out := &in.Integrations, &out.Integrations
 		*out = make([]ServerIntegration, len(*in))
-		copy(*out, *in)
+		for i := range *in {
+			(*in)[i].DeepCopyInto(&(*out)[i])
+		}
 	}
 	if in.KeyRotation != nil {
 		in, out := &in.KeyRotation, &out.KeyRotation
 		*out = new(oncallv1alpha1.KeyRotation)
-		**out = **in
+		(*in).DeepCopyInto(*out)
 	}
 }
 
@@ -1011,12 +1013,12 @@ func (in *TenantLogin) DeepCopyInto(out *TenantLogin) {
 	}
 	if in.ConnectionLimit != nil {
 		in, out := &in.ConnectionLimit, &out.ConnectionLimit
-		*out = new(int32)
+		*out = new(commonv1alpha1.ConnectionLimit)
 		**out = **in
 	}
 	if in.SecretName != nil {
 		in, out := &in.SecretName, &out.SecretName
-		*out = new(string)
+		*out = new(commonv1alpha1.ObjectName)
 		**out = **in
 	}
 	if in.Rotation != nil {
@@ -1118,12 +1120,12 @@ func (in *TenantSpec) DeepCopyInto(out *TenantSpec) {
 	out.SecretStoreRef = in.SecretStoreRef
 	if in.Database != nil {
 		in, out := &in.Database, &out.Database
-		*out = new(string)
+		*out = new(commonv1alpha1.PGIdentifier)
 		**out = **in
 	}
 	if in.Owner != nil {
 		in, out := &in.Owner, &out.Owner
-		*out = new(string)
+		*out = new(commonv1alpha1.PGIdentifier)
 		**out = **in
 	}
 	if in.Schemas != nil {
@@ -1140,19 +1142,19 @@ func (in *TenantSpec) DeepCopyInto(out *TenantSpec) {
 	}
 	if in.Extensions != nil {
 		in, out := &in.Extensions, &out.Extensions
-		*out = make([]TenantExtension, len(*in))
+		*out = make([]postgresqlv1alpha1.Extension, len(*in))
 		for i := range *in {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
 	if in.ConnectionLimit != nil {
 		in, out := &in.ConnectionLimit, &out.ConnectionLimit
-		*out = new(int32)
+		*out = new(commonv1alpha1.ConnectionLimit)
 		**out = **in
 	}
 	if in.SecretName != nil {
 		in, out := &in.SecretName, &out.SecretName
-		*out = new(string)
+		*out = new(commonv1alpha1.ObjectName)
 		**out = **in
 	}
 	if in.Import != nil {
@@ -1319,7 +1321,7 @@ func (in *TerdutServerSpec) DeepCopyInto(out *TerdutServerSpec) {
 	if in.KeyRotation != nil {
 		in, out := &in.KeyRotation, &out.KeyRotation
 		*out = new(oncallv1alpha1.KeyRotation)
-		**out = **in
+		(*in).DeepCopyInto(*out)
 	}
 	in.Database.DeepCopyInto(&out.Database)
 	if in.Sweeper != nil {

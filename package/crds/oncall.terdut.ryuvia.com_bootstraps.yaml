@@ -127,13 +127,13 @@ spec:
                     maxLength: 2048
                     type: string
                     x-kubernetes-validations:
+                    - message: 'endpoint is immutable: the account belongs to one
+                        server'
+                      rule: self == oldSelf
                     - message: must be an http or https URL without credentials, query
                         and fragment
                       reason: FieldValueForbidden
                       rule: self.matches('^https?://[^/?#@]+(/[^?#]*)?$')
-                    - message: 'endpoint is immutable: the account belongs to one
-                        server'
-                      rule: self == oldSelf
                   keyRotation:
                     description: KeyRotation replaces the API key of the provider's
                       service account.

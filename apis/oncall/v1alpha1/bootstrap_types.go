@@ -12,10 +12,8 @@ import (
 type BootstrapParameters struct {
 	// Endpoint is the http or https URL of the server. It cannot be changed, because the provider
 	// sends credentials to it.
-	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be an http or https URL without credentials, query and fragment",reason=FieldValueForbidden
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="endpoint is immutable: the account belongs to one server"
-	Endpoint string `json:"endpoint"`
+	Endpoint commonv1alpha1.ServerURL `json:"endpoint"`
 	// CABundle contains CA certificates in PEM format to verify the server's certificate. Default:
 	// the CA certificates of the provider's image.
 	// +optional

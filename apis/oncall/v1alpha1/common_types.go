@@ -14,9 +14,7 @@ type Duration string
 type KeyRotation struct {
 	// Trigger is any string. When you change it, the provider creates a new API key, starts to use
 	// it, and then revokes the account's other API keys.
-	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._:-]*$`
-	Trigger string `json:"trigger"`
+	Trigger commonv1alpha1.RotationTrigger `json:"trigger"`
 }
 
 // TerdutTeamKind is the kind of the composite resource that composes a Team.

@@ -35,11 +35,8 @@ type IntegrationParameters struct {
 	// reports this and cannot write it again. Default: the name of this object with the suffix
 	// -terdut-webhook.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="secretName is immutable"
-	SecretName string `json:"secretName,omitempty"`
+	SecretName commonv1alpha1.ObjectName `json:"secretName,omitempty"`
 }
 
 // IntegrationObservation is the observed state of an integration.

@@ -74,9 +74,7 @@ type ProviderConfigSpec struct {
 	BootstrapRef *BootstrapReference `json:"bootstrapRef,omitempty"`
 	// Endpoint is the http or https URL of the server.
 	// +optional
-	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be an http or https URL without credentials, query and fragment",reason=FieldValueForbidden
-	Endpoint *string `json:"endpoint,omitempty"`
+	Endpoint *commonv1alpha1.ServerURL `json:"endpoint,omitempty"`
 	// SecretRef selects an instance-wide API key of the server, in a Secret of this namespace.
 	// +optional
 	SecretRef *commonv1alpha1.LocalSecretKeySelector `json:"secretRef,omitempty"`
@@ -95,9 +93,7 @@ type ProviderConfigSpec struct {
 // A ClusterProviderConfigSpec is the desired state of a ClusterProviderConfig.
 type ClusterProviderConfigSpec struct {
 	// Endpoint is the http or https URL of the server.
-	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be an http or https URL without credentials, query and fragment",reason=FieldValueForbidden
-	Endpoint string `json:"endpoint"`
+	Endpoint commonv1alpha1.ServerURL `json:"endpoint"`
 	// SecretRef selects an instance-wide API key of the server.
 	SecretRef commonv1alpha1.SecretKeySelector `json:"secretRef"`
 	// CABundle contains CA certificates in PEM format to verify the server's certificate. Default:

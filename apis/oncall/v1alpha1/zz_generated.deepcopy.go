@@ -124,7 +124,7 @@ func (in *BootstrapParameters) DeepCopyInto(out *BootstrapParameters) {
 	if in.KeyRotation != nil {
 		in, out := &in.KeyRotation, &out.KeyRotation
 		*out = new(KeyRotation)
-		**out = **in
+		(*in).DeepCopyInto(*out)
 	}
 }
 
@@ -849,7 +849,7 @@ func (in *ProviderConfigSpec) DeepCopyInto(out *ProviderConfigSpec) {
 	}
 	if in.Endpoint != nil {
 		in, out := &in.Endpoint, &out.Endpoint
-		*out = new(string)
+		*out = new(commonv1alpha1.ServerURL)
 		**out = **in
 	}
 	if in.SecretRef != nil {
@@ -1006,7 +1006,7 @@ func (in *ServerTeamParameters) DeepCopyInto(out *ServerTeamParameters) {
 	if in.KeyRotation != nil {
 		in, out := &in.KeyRotation, &out.KeyRotation
 		*out = new(KeyRotation)
-		**out = **in
+		(*in).DeepCopyInto(*out)
 	}
 }
 

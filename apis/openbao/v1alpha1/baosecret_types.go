@@ -62,9 +62,7 @@ type DataItem struct {
 type Rotation struct {
 	// Trigger is any string. When you change it, the provider generates all generated values again,
 	// in one new version of the secret.
-	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9._:-]*$`
-	Trigger string `json:"trigger"`
+	Trigger commonv1alpha1.RotationTrigger `json:"trigger"`
 	// ScheduledTime identifies an automatic rotation. A new value has the same effect as a new
 	// trigger: the provider does not wait for this time.
 	// +optional

@@ -28,14 +28,10 @@ type Adoption struct {
 type ServerSpec struct {
 	// Address is the URL that the provider connects to, for example
 	// https://openbao.openbao.svc:8200.
-	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be an http or https URL without credentials, query and fragment",reason=FieldValueForbidden
-	Address string `json:"address"`
+	Address commonv1alpha1.ServerURL `json:"address"`
 	// ExternalAddress is the URL that External Secrets and users connect to. Default: address.
 	// +optional
-	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be an http or https URL without credentials, query and fragment",reason=FieldValueForbidden
-	ExternalAddress *string `json:"externalAddress,omitempty"`
+	ExternalAddress *commonv1alpha1.ServerURL `json:"externalAddress,omitempty"`
 	// Namespace of OpenBao (not of Kubernetes) that the provider uses.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512

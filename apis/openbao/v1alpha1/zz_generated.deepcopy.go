@@ -760,7 +760,7 @@ func (in *ServerSpec) DeepCopyInto(out *ServerSpec) {
 	*out = *in
 	if in.ExternalAddress != nil {
 		in, out := &in.ExternalAddress, &out.ExternalAddress
-		*out = new(string)
+		*out = new(commonv1alpha1.ServerURL)
 		**out = **in
 	}
 	if in.Namespace != nil {

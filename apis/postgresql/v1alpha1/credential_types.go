@@ -15,13 +15,11 @@ import (
 type SecondLogin struct {
 	// Name of the role, at most 63 bytes. The provider creates the role when it first finds this user
 	// name. Its sessions act as the first role, and have the same privileges.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="secondLogin.name is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="secondLogin.name must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="!self.startsWith('pg_') && !(self in ['public', 'none', 'postgres'])",message="secondLogin.name is reserved by PostgreSQL"
 	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="secondLogin.name must not contain NUL"
-	Name string `json:"name"`
+	Name commonv1alpha1.PGIdentifier `json:"name"`
 	// UsernameKey is the key of the user name in the BaoSecret or Secret of passwordFrom. The user
 	// name must be the name of the first role or of the second login. To rotate the password, change
 	// the user name and the password at the same time.

@@ -28,21 +28,16 @@ type PasswordSource struct {
 type Owner struct {
 	// Name of the role, at most 63 bytes. Upper-case letters and special characters are allowed, as
 	// in a quoted SQL identifier.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="owner.name is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="owner.name must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="!self.startsWith('pg_') && !(self in ['public', 'none', 'postgres'])",message="owner.name is reserved by PostgreSQL"
 	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="owner.name must not contain NUL"
-	Name string `json:"name"`
+	Name commonv1alpha1.PGIdentifier `json:"name"`
 	// ConnectionLimit is how many connections the role can have at the same time. -1 means no
 	// limit.
 	// +optional
 	// +kubebuilder:default=-1
-	// +kubebuilder:validation:Minimum=-1
-	// +kubebuilder:validation:Maximum=262143
-	// +kubebuilder:validation:XValidation:rule="self != 0",message="connectionLimit 0 would block all connections: use -1 for no limit"
-	ConnectionLimit *int32 `json:"connectionLimit,omitempty"`
+	ConnectionLimit *commonv1alpha1.ConnectionLimit `json:"connectionLimit,omitempty"`
 	// PasswordFrom is the source of the role's password. The provider sends only its SCRAM-SHA-256
 	// verifier to the server.
 	PasswordFrom PasswordSource `json:"passwordFrom"`
@@ -85,16 +80,12 @@ type ImportObservation struct {
 // An Extension is a PostgreSQL extension to install.
 type Extension struct {
 	// Name of the extension.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	Name string `json:"name"`
+	Name commonv1alpha1.PGIdentifier `json:"name"`
 	// Schema for the objects of the extension. If the extension is in another schema and is
 	// relocatable, the provider moves it.
 	// +optional
 	// +kubebuilder:default=public
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	Schema string `json:"schema,omitempty"`
+	Schema commonv1alpha1.PGIdentifier `json:"schema,omitempty"`
 	// Version of the extension. Default: the server's default version when the extension is
 	// installed, without later updates.
 	// +optional
@@ -137,13 +128,11 @@ type PGDatabaseParameters struct {
 	// characters are allowed, as in a quoted SQL identifier. Default: the external name, which is
 	// the name of this object unless an administrator sets another.
 	// +optional
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="database is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="database must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="!(self in ['postgres', 'template0', 'template1'])",message="database is a system database of PostgreSQL"
 	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="database must not contain NUL"
-	Database *string `json:"database,omitempty"`
+	Database *commonv1alpha1.PGIdentifier `json:"database,omitempty"`
 	// Owner is the login role that owns the database.
 	Owner Owner `json:"owner"`
 	// Import has the options for a database that the provider did not create. An administrator must
@@ -201,10 +190,7 @@ type PGDatabaseParameters struct {
 	// limit, or that an imported database keeps its limit.
 	// +optional
 	// +kubebuilder:default=-1
-	// +kubebuilder:validation:Minimum=-1
-	// +kubebuilder:validation:Maximum=262143
-	// +kubebuilder:validation:XValidation:rule="self != 0",message="connectionLimit 0 would block all connections: use -1 for no limit"
-	ConnectionLimit *int32 `json:"connectionLimit,omitempty"`
+	ConnectionLimit *commonv1alpha1.ConnectionLimit `json:"connectionLimit,omitempty"`
 	// DeletionPolicy says what happens to the database and its owner role when this object is
 	// deleted.
 	// +optional

@@ -43,13 +43,11 @@ type PGLoginParameters struct {
 	DatabaseRef DatabaseReference `json:"databaseRef"`
 	// Role is the name of the login role, at most 63 bytes. Upper-case letters and special
 	// characters are allowed, as in a quoted SQL identifier.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="role is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="role must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="!self.startsWith('pg_') && !(self in ['public', 'none', 'postgres'])",message="role is reserved by PostgreSQL"
 	// +kubebuilder:validation:XValidation:rule="!self.contains('\\u0000')",message="role must not contain NUL"
-	Role string `json:"role"`
+	Role commonv1alpha1.PGIdentifier `json:"role"`
 	// Access is ReadOnly, ReadWrite or Owner. ReadOnly and ReadWrite apply to all current and future
 	// tables, views and sequences of the owner, in all schemas. Owner can also create, change and
 	// drop objects.
@@ -63,10 +61,7 @@ type PGLoginParameters struct {
 	// limit.
 	// +optional
 	// +kubebuilder:default=-1
-	// +kubebuilder:validation:Minimum=-1
-	// +kubebuilder:validation:Maximum=262143
-	// +kubebuilder:validation:XValidation:rule="self != 0",message="connectionLimit 0 would block all connections: use -1 for no limit"
-	ConnectionLimit *int32 `json:"connectionLimit,omitempty"`
+	ConnectionLimit *commonv1alpha1.ConnectionLimit `json:"connectionLimit,omitempty"`
 	// PasswordFrom is the source of the role's password. The provider sends only its SCRAM-SHA-256
 	// verifier to the server.
 	PasswordFrom PasswordSource `json:"passwordFrom"`

@@ -61,9 +61,7 @@ type Template struct {
 	// +kubebuilder:validation:MaxLength=63
 	Name string `json:"name"`
 	// Database to copy. It must have IS_TEMPLATE set, and an owner with CREATEDB or SUPERUSER.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	Database string `json:"database"`
+	Database commonv1alpha1.PGIdentifier `json:"database"`
 }
 
 // An Adoption is an administrator's permission to take over existing databases and their roles.
@@ -82,9 +80,7 @@ type Adoption struct {
 	// Database to take over. Default: all.
 	// +optional
 	// +kubebuilder:default="*"
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	Database string `json:"database,omitempty"`
+	Database commonv1alpha1.PGIdentifier `json:"database,omitempty"`
 
 	commonv1alpha1.AdoptionTarget `json:",inline"`
 }
@@ -108,20 +104,16 @@ type ServerSpec struct {
 	// Database that the provider connects to for administration.
 	// +optional
 	// +kubebuilder:default=postgres
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self != 'template0' && self != 'template1'",message="template databases cannot be used for connections"
-	Database string `json:"database,omitempty"`
+	Database commonv1alpha1.PGIdentifier `json:"database,omitempty"`
 	// RegistryDatabase is the database in which the provider records the owner of each database.
 	// The provider creates it if it does not exist.
 	// +optional
 	// +kubebuilder:default=terdut
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="registryDatabase is immutable"
 	// +kubebuilder:validation:XValidation:rule="bytes(self).size() <= 63",message="registryDatabase must be at most 63 bytes"
 	// +kubebuilder:validation:XValidation:rule="self != 'template0' && self != 'template1'",message="template databases cannot be used for connections"
-	RegistryDatabase string `json:"registryDatabase,omitempty"`
+	RegistryDatabase commonv1alpha1.PGIdentifier `json:"registryDatabase,omitempty"`
 	// SSLMode for connections of the provider and of applications.
 	// +optional
 	// +kubebuilder:default=verify-full

@@ -437,7 +437,7 @@ func (in *Owner) DeepCopyInto(out *Owner) {
 	*out = *in
 	if in.ConnectionLimit != nil {
 		in, out := &in.ConnectionLimit, &out.ConnectionLimit
-		*out = new(int32)
+		*out = new(commonv1alpha1.ConnectionLimit)
 		**out = **in
 	}
 	in.PasswordFrom.DeepCopyInto(&out.PasswordFrom)
@@ -565,7 +565,7 @@ func (in *PGDatabaseParameters) DeepCopyInto(out *PGDatabaseParameters) {
 	*out = *in
 	if in.Database != nil {
 		in, out := &in.Database, &out.Database
-		*out = new(string)
+		*out = new(commonv1alpha1.PGIdentifier)
 		**out = **in
 	}
 	in.Owner.DeepCopyInto(&out.Owner)
@@ -600,7 +600,7 @@ func (in *PGDatabaseParameters) DeepCopyInto(out *PGDatabaseParameters) {
 	}
 	if in.ConnectionLimit != nil {
 		in, out := &in.ConnectionLimit, &out.ConnectionLimit
-		*out = new(int32)
+		*out = new(commonv1alpha1.ConnectionLimit)
 		**out = **in
 	}
 	if in.LoginCheck != nil {
@@ -739,7 +739,7 @@ func (in *PGLoginParameters) DeepCopyInto(out *PGLoginParameters) {
 	}
 	if in.ConnectionLimit != nil {
 		in, out := &in.ConnectionLimit, &out.ConnectionLimit
-		*out = new(int32)
+		*out = new(commonv1alpha1.ConnectionLimit)
 		**out = **in
 	}
 	in.PasswordFrom.DeepCopyInto(&out.PasswordFrom)
@@ -1152,7 +1152,9 @@ func (in *ServerSpec) DeepCopyInto(out *ServerSpec) {
 	if in.Templates != nil {
 		in, out := &in.Templates, &out.Templates
 		*out = make([]Template, len(*in))
-		copy(*out, *in)
+		for i := range *in {
+			(*in)[i].DeepCopyInto(&(*out)[i])
+		}
 	}
 	if in.DefaultSettings != nil {
 		in, out := &in.DefaultSettings, &out.DefaultSettings
@@ -1175,7 +1177,9 @@ func (in *ServerSpec) DeepCopyInto(out *ServerSpec) {
 	if in.Adoptions != nil {
 		in, out := &in.Adoptions, &out.Adoptions
 		*out = make([]Adoption, len(*in))
-		copy(*out, *in)
+		for i := range *in {
+			(*in)[i].DeepCopyInto(&(*out)[i])
+		}
 	}
 }
 

@@ -97,10 +97,7 @@ func (r KeyRule) Variable() string { return cmp.Or(r.EnvName, r.Name) }
 // An ExternalSecretReference names an ExternalSecret in the same namespace.
 type ExternalSecretReference struct {
 	// Name of the ExternalSecret.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
-	Name string `json:"name"`
+	Name commonv1alpha1.ObjectName `json:"name"`
 	// APIVersion of the ExternalSecret. The provider must support it (flag
 	// --external-secrets-versions).
 	// +optional
@@ -122,10 +119,7 @@ type WorkloadReference struct {
 	// +kubebuilder:validation:Enum=Deployment;StatefulSet;DaemonSet;Job;CronJob;Rollout
 	Kind string `json:"kind"`
 	// Name of the workload.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`
-	Name string `json:"name"`
+	Name commonv1alpha1.ObjectName `json:"name"`
 	// Containers that must use the Secret. Default: all containers except init containers.
 	// +optional
 	// +listType=set

@@ -99,7 +99,7 @@ func (in *ContractParameters) DeepCopyInto(out *ContractParameters) {
 	if in.ExternalSecretRef != nil {
 		in, out := &in.ExternalSecretRef, &out.ExternalSecretRef
 		*out = new(ExternalSecretReference)
-		**out = **in
+		(*in).DeepCopyInto(*out)
 	}
 	if in.WorkloadRefs != nil {
 		in, out := &in.WorkloadRefs, &out.WorkloadRefs
