@@ -1,6 +1,7 @@
 package toolchain
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -51,7 +53,7 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 			return nil, nil, fmt.Errorf("cannot hash tool module %q: %w", t.module, err)
 		}
 		paths[name] = filepath.Join(b.cache, hash, name)
-		if _, err := os.Stat(paths[name]); errors.Is(err, os.ErrNotExist) {
+		if !exists(paths[name]) {
 			if missing[t.module] == nil {
 				modules = append(modules, t.module)
 			}
@@ -64,12 +66,7 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 		for _, name := range missing[m] {
 			s.cost += tools[name].cost
 		}
-		s.run = func(ctx context.Context) error {
-			if err := b.build(ctx, tools, paths, missing[m]); err != nil {
-				return fmt.Errorf("cannot build %s: %w", s.name, err)
-			}
-			return nil
-		}
+		s.run = func(ctx context.Context) error { return b.build(ctx, tools, paths, missing[m]) }
 		steps = append(steps, s)
 	}
 	return paths, steps, nil
@@ -139,6 +136,9 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 		return err
 	}
 	defer unlock()
+	if names = slices.DeleteFunc(names, func(name string) bool { return exists(paths[name]) }); len(names) == 0 {
+		return nil
+	}
 
 	built, err := os.MkdirTemp(folder, "new")
 	if err != nil {
@@ -146,15 +146,8 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 	}
 	defer os.RemoveAll(built) // Best-effort cleanup.
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", linkFlags, "-o", built}
-	var missing []string
 	for _, name := range names {
-		if _, err := os.Stat(paths[name]); errors.Is(err, os.ErrNotExist) {
-			missing = append(missing, name)
-			args = append(args, tools[name].pkg)
-		}
-	}
-	if len(missing) == 0 {
-		return nil
+		args = append(args, tools[name].pkg)
 	}
 	t := tools[names[0]]
 	dir := filepath.Join(b.modules, t.module)
@@ -168,12 +161,17 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 	if _, err := goCommand(ctx, dir, args...); err != nil {
 		return err
 	}
-	for _, name := range missing {
-		if err := os.Rename(filepath.Join(built, tools[name].file()), paths[name]); err != nil {
+	for _, name := range names {
+		if err := os.Rename(filepath.Join(built, cmp.Or(tools[name].output, name)), paths[name]); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // lock waits for an exclusive lock. The kernel releases it when this process ends.

@@ -56,7 +56,7 @@ func InstallOnce(ctx context.Context, dir string, install func() error) error {
 	defer unlock()
 
 	done := filepath.Join(dir, "installed")
-	if _, err := os.Stat(done); err == nil {
+	if exists(done) {
 		return nil
 	}
 	if err := os.RemoveAll(dir); err != nil {

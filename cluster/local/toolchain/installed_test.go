@@ -12,7 +12,7 @@ import (
 func TestSourcesAreTriedInOrder(t *testing.T) {
 	// The fifth argument of micromamba is the folder.
 	const micromamba = `mkdir -p $5/bin && printf '#!/bin/sh\necho conda' >$5/bin/hello && chmod +x $5/bin/hello`
-	tools := map[string]tool{"hello": {installed: []program{{name: "hello", oldest: version{1, 30}}}, conda: "hello=1", module: "m", pkg: "."}}
+	tools := map[string]tool{"hello": {installed: []program{{name: "hello", oldest: version{1, 30}}}, conda: "hello=1", module: "m", pkg: ".", output: "m"}}
 	for name, tc := range map[string]struct{ installed, micromamba, want string }{
 		"OldestVersion": {"echo Hello v1.30.2", micromamba, "Hello v1.30.2"},
 		"NewerMajor":    {"echo Hello 2.0.0", micromamba, "Hello 2.0.0"},

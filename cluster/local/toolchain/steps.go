@@ -34,7 +34,7 @@ func run(ctx context.Context, progress io.Writer, steps []step) error {
 		}
 		_, _ = fmt.Fprintf(progress, "[%d/%d] building %s%s\n", i+1, len(steps), s.name, remaining(left, spent, expected, 0))
 		if err := s.runReporting(ctx, report); err != nil {
-			return err
+			return fmt.Errorf("cannot build %s: %w", s.name, err)
 		}
 		elapsed := time.Since(start)
 		left, spent, expected = left-s.cost, spent+elapsed, expected+s.cost

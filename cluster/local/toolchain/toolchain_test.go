@@ -14,7 +14,7 @@ import (
 )
 
 // hello is the tool in the module of newModule.
-var hello = map[string]tool{"hello": {module: "m", pkg: "."}}
+var hello = map[string]tool{"hello": {module: "m", pkg: ".", output: "m"}}
 
 // newModule returns a builder with a small tool module.
 func newModule(t *testing.T, main string) builder {

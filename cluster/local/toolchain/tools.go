@@ -1,10 +1,6 @@
 package toolchain
 
-import (
-	"path"
-	"strings"
-	"time"
-)
+import "time"
 
 // Names of the tools.
 const (
@@ -32,23 +28,12 @@ type tool struct {
 	module string
 	// pkg is the main package, as an argument of go build in that module.
 	pkg string
+	// output is the name that go build gives to the executable. The default is the name of the tool.
+	output string
 	// omit has the source files that the build leaves out.
 	omit *omission
 	// cost is the build time on two cores with an empty cache, after the product and the previous tools in Plane.
 	cost time.Duration
-}
-
-// file returns the name that go build gives to the executable.
-func (t tool) file() string {
-	if t.pkg == "." {
-		return t.module
-	}
-	name := path.Base(t.pkg)
-	// go build ignores a major version suffix such as /v3.
-	if strings.Trim(name, "v0123456789") == "" {
-		name = path.Base(path.Dir(t.pkg))
-	}
-	return name
 }
 
 // Versions of conda-forge's packages. cluster/node/run has the same version of Kubernetes.
@@ -61,7 +46,7 @@ var tools = map[string]tool{
 	// conda-forge has only etcd 3.4, with which some watches of the API server fail.
 	Etcd: {
 		installed: []program{{name: "etcd", args: "--version", oldest: version{3, 5}}},
-		module:    "kubernetes", pkg: "go.etcd.io/etcd/server/v3", cost: 30 * time.Second,
+		module:    "kubernetes", pkg: "go.etcd.io/etcd/server/v3", output: "server", cost: 30 * time.Second,
 	},
 	KubeAPIServer: {
 		installed: []program{{name: "kube-apiserver", args: "--version", oldest: version{1, 30}}},
@@ -87,12 +72,12 @@ var tools = map[string]tool{
 	KVServer: {
 		installed: []program{{name: "bao", args: "version", oldest: version{2, 0}}, {name: "vault", args: "version", oldest: version{1, 14}}},
 		conda:     "vault=" + condaVault,
-		module:    "openbao", pkg: ".", cost: 2 * time.Minute,
+		module:    "openbao", pkg: ".", output: "openbao", cost: 2 * time.Minute,
 	},
 	// External Secrets has no flag that prints its version.
 	ExternalSecrets: {
 		installed: []program{{name: "external-secrets", args: "--help"}},
-		module:    "externalsecrets", pkg: ".", cost: time.Minute,
+		module:    "externalsecrets", pkg: ".", output: "externalsecrets", cost: time.Minute,
 		omit: &omission{module: ExternalSecretsModule, files: []string{
 			// These import the SDKs of all clouds, which take minutes to build.
 			"pkg/generator/register/register.go", "pkg/provider/register/register.go",
@@ -100,7 +85,7 @@ var tools = map[string]tool{
 			"cmd/controller/webhook.go", "apis/externalsecrets/v1/externalsecret_webhook.go", "apis/externalsecrets/v1/secretstore_webhook.go",
 		}},
 	},
-	CrossplaneCLI: {module: "crossplane-cli", pkg: "github.com/crossplane/cli/v2/cmd/crossplane", cost: 90 * time.Second},
+	CrossplaneCLI: {module: "crossplane-cli", pkg: "github.com/crossplane/cli/v2/cmd/crossplane", output: "crossplane", cost: 90 * time.Second},
 }
 
 // Names of the modules for ModuleDir.
