@@ -9,11 +9,11 @@ package terdutserver
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"time"
@@ -43,8 +43,8 @@ type Server struct {
 	variant Variant
 	baseURL string
 
-	http     *http.Server
-	listener net.Listener
+	// http is nil unless the server listens.
+	http *httptest.Server
 
 	mu       sync.Mutex
 	faults   []*Fault
@@ -75,24 +75,19 @@ func Start(o Options) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen on %q: %w", o.Addr, err)
 	}
-	s.listener = l
+	s.http = &httptest.Server{Listener: l, Config: &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second}}
 	s.baseURL = cmp.Or(s.baseURL, s.URL())
-	s.http = &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second}
-	go func() {
-		if err := s.http.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-			s.log.Error("Stopped listening", "error", err)
-		}
-	}()
+	s.http.Start()
 	return s, nil
 }
 
 // URL returns the address of the server.
-func (s *Server) URL() string { return "http://" + s.listener.Addr().String() }
+func (s *Server) URL() string { return "http://" + s.http.Listener.Addr().String() }
 
 // Close closes all connections. The state remains in a database.
 func (s *Server) Close() {
 	if s.http != nil {
-		_ = s.http.Close()
+		_ = s.http.Config.Close() // It does not wait for open requests.
 	}
 	s.store.close()
 }
