@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/images"
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
@@ -76,7 +75,7 @@ func (p *Plane) installChart(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return p.createCRDs(ctx, crds) })
 	g.Go(func() error {
-		if err := Create(ctx, p.client, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: SystemNamespace}}); err != nil {
+		if err := p.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: SystemNamespace}}); err != nil {
 			return err
 		}
 		return p.Apply(ctx, chart)
@@ -127,10 +126,9 @@ func (p *Plane) CrossplaneMetrics() string { return p.crossplane.metricsURL }
 // RestartCrossplane kills Crossplane, starts it again and waits until it is ready. The flags replace
 // Options.CrossplaneArgs.
 func (p *Plane) RestartCrossplane(ctx context.Context, flags ...string) error {
-	p.mu.Lock()
-	core := p.processes[toolchain.Crossplane]
-	p.mu.Unlock()
-	core.Kill()
+	if _, err := p.kill(toolchain.Crossplane); err != nil {
+		return err
+	}
 	return p.startCore(ctx, flags)
 }
 
@@ -147,8 +145,8 @@ func (p *Plane) startRBACManager(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = p.run("crossplane-rbac-manager", toolchain.Crossplane, []string{"KUBECONFIG=" + kubeconfig},
-		"rbac", "start", "--provider-clusterrole=crossplane:allowed-provider-permissions")
+	_, err = p.run(p.spec("crossplane-rbac-manager", toolchain.Crossplane, []string{"KUBECONFIG=" + kubeconfig},
+		"rbac", "start", "--provider-clusterrole=crossplane:allowed-provider-permissions"))
 	return err
 }
 
@@ -156,46 +154,20 @@ func (p *Plane) startRBACManager(ctx context.Context) error {
 // objects.
 func (p *Plane) initCrossplane(ctx context.Context) error {
 	// Crossplane has no permissions until the controller manager has aggregated its ClusterRole.
-	if err := p.wait(ctx, "the permissions of crossplane", func(ctx context.Context) error {
-		role := &rbacv1.ClusterRole{}
-		if err := p.client.Get(ctx, client.ObjectKey{Name: crossplaneName}, role); err != nil {
-			return fmt.Errorf("cannot get ClusterRole %q: %w", crossplaneName, err)
-		}
-		if len(role.Rules) == 0 {
-			return fmt.Errorf("ClusterRole %q has no aggregated rules yet", crossplaneName)
-		}
-		return nil
-	}); err != nil {
+	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: crossplaneName}}
+	if err := p.waitForObject(ctx, "the permissions of crossplane", role, func() bool { return len(role.Rules) > 0 }); err != nil {
 		return err
 	}
 	// The program fails while the API server is too busy, so it is repeated like an init container.
-	const name = "crossplane-init"
-	return p.wait(ctx, name, func(ctx context.Context) error {
-		proc, err := p.run(name, toolchain.Crossplane, p.crossplane.env, "core", "init")
-		if err != nil {
-			return err
-		}
-		err = proc.WaitForExit(ctx)
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		delete(p.processes, name)
-		return err
-	})
+	s := p.spec("crossplane-init", toolchain.Crossplane, p.crossplane.env, "core", "init")
+	return p.WaitFor(ctx, s.Name, func(ctx context.Context) error { return process.Run(ctx, s) })
 }
 
 // writeClientCertificate waits for the certificate with which Crossplane calls functions, and
 // writes it to a folder as a Secret volume would.
 func (p *Plane) writeClientCertificate(ctx context.Context) error {
-	s := &corev1.Secret{}
-	if err := p.wait(ctx, "the certificate of crossplane", func(ctx context.Context) error {
-		if err := p.client.Get(ctx, client.ObjectKey{Namespace: SystemNamespace, Name: clientTLSSecret}, s); err != nil {
-			return fmt.Errorf("cannot get Secret %q: %w", clientTLSSecret, err)
-		}
-		if len(s.Data) == 0 {
-			return fmt.Errorf("cannot use Secret %q: it is empty", clientTLSSecret)
-		}
-		return nil
-	}); err != nil {
+	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: SystemNamespace, Name: clientTLSSecret}}
+	if err := p.waitForObject(ctx, "the certificate of crossplane", s, func() bool { return len(s.Data) > 0 }); err != nil {
 		return err
 	}
 	return process.WriteFiles(p.crossplane.certs, s.Data)

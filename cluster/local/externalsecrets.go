@@ -89,7 +89,7 @@ func (p *Plane) createSecretStore(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot create token of External Secrets: %w", err)
 	}
-	return Create(ctx, p.client,
+	return p.Create(ctx,
 		&corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: externalSecretsName, Name: secret},
 			StringData: map[string]string{"token": token.Auth.ClientToken},

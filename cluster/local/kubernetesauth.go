@@ -18,7 +18,7 @@ const KubernetesAuth = "kubernetes"
 // OpenBao has the token of a ServiceAccount that can only review tokens.
 func (p *Plane) enableKubernetesAuth(ctx context.Context) error {
 	const reviewer = "openbao" // The name of the ServiceAccount and of its namespace.
-	if err := Create(ctx, p.client,
+	if err := p.Create(ctx,
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: reviewer}},
 		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: reviewer, Name: reviewer}},
 		&rbacv1.ClusterRoleBinding{

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apimachinery/pkg/util/yaml"
@@ -31,7 +32,7 @@ func (p *Plane) Apply(ctx context.Context, documents []byte) error {
 		return err
 	}
 	for _, o := range objects {
-		if err := Retry(ctx, func() error {
+		if err := retry(ctx, func() error {
 			return p.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(o), fieldOwner, client.ForceOwnership)
 		}); err != nil {
 			return fmt.Errorf("cannot apply %s %q: %w", o.GetKind(), o.GetName(), err)
@@ -61,26 +62,17 @@ func Parse(documents []byte) ([]*unstructured.Unstructured, error) {
 
 // Create creates objects in order. Objects that exist are not an error, because an earlier attempt
 // can have created them.
-func Create(ctx context.Context, c client.Client, objects ...client.Object) error {
+func (p *Plane) Create(ctx context.Context, objects ...client.Object) error {
 	for _, o := range objects {
-		if err := Retry(ctx, func() error { return client.IgnoreAlreadyExists(c.Create(ctx, o)) }); err != nil {
-			return fmt.Errorf("cannot create %s %q: %w", Kind(c, o), o.GetName(), err)
+		if err := retry(ctx, func() error { return client.IgnoreAlreadyExists(p.client.Create(ctx, o)) }); err != nil {
+			return fmt.Errorf("cannot create %T %q: %w", o, o.GetName(), err)
 		}
 	}
 	return nil
 }
 
-// Kind returns the kind of an object with its group, as kubectl accepts it.
-func Kind(c client.Client, o client.Object) string {
-	gvk, err := c.GroupVersionKindFor(o)
-	if err != nil {
-		return "object"
-	}
-	return gvk.GroupKind().String()
-}
-
-// Retry calls f again while the API server is starting or overloaded.
-func Retry(ctx context.Context, f func() error) error {
+// retry calls f again while the API server is starting or overloaded.
+func retry(ctx context.Context, f func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
 	var permanent error
@@ -117,7 +109,7 @@ func (p *Plane) createCRDs(ctx context.Context, documents []byte) error {
 	names := make([]string, len(crds))
 	for i, crd := range crds {
 		names[i] = crd.GetName()
-		g.Go(func() error { return Create(gctx, p.client, crd) })
+		g.Go(func() error { return p.Create(gctx, crd) })
 	}
 	if err := g.Wait(); err != nil {
 		return err
@@ -128,18 +120,22 @@ func (p *Plane) createCRDs(ctx context.Context, documents []byte) error {
 // WaitForCRDs waits until the API server serves CustomResourceDefinitions.
 func (p *Plane) WaitForCRDs(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		if err := p.wait(ctx, "the kind "+name, func(ctx context.Context) error {
-			crd := &extv1.CustomResourceDefinition{}
-			if err := p.client.Get(ctx, client.ObjectKey{Name: name}, crd); err != nil {
-				return fmt.Errorf("cannot get CustomResourceDefinition %q: %w", name, err)
-			}
-			if !apihelpers.IsCRDConditionTrue(crd, extv1.Established) {
-				return fmt.Errorf("CustomResourceDefinition %q is not established", name)
-			}
-			return nil
-		}); err != nil {
+		crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		established := func() bool { return apihelpers.IsCRDConditionTrue(crd, extv1.Established) }
+		if err := p.waitForObject(ctx, "the kind "+name, crd, established); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// waitForObject reads an object again until it exists and ready returns true.
+func (p *Plane) waitForObject(ctx context.Context, what string, o client.Object, ready func() bool) error {
+	return p.WaitFor(ctx, what, func(ctx context.Context) error {
+		err := p.client.Get(ctx, client.ObjectKeyFromObject(o), o)
+		if err == nil && !ready() {
+			return fmt.Errorf("%q is not ready", o.GetName())
+		}
+		return err
+	})
 }

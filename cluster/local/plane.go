@@ -40,7 +40,7 @@ type Options struct {
 	Keep bool
 	// Progress receives a line for each component that was built or is ready. The default discards them.
 	Progress io.Writer
-	// Postgres has the options of the PostgreSQL server. Its default folder is postgres in Dir.
+	// Postgres has the options of the PostgreSQL server. Its folder is always postgres in Dir.
 	Postgres postgres.Options
 	// APIServerOnly starts only etcd and kube-apiserver, which takes seconds.
 	APIServerOnly bool
@@ -94,9 +94,7 @@ func Start(ctx context.Context, o Options) (*Plane, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Postgres.Dir == "" {
-		o.Postgres.Dir = filepath.Join(dir, "postgres")
-	}
+	o.Postgres.Dir = filepath.Join(dir, "postgres")
 	p := &Plane{
 		Dir: dir, Logs: filepath.Join(dir, "logs"), Kubeconfig: filepath.Join(dir, "kubeconfig"),
 		options: o, started: time.Now(), bin: bin, processes: map[string]*process.Process{},
@@ -147,14 +145,14 @@ func (p *Plane) start(ctx context.Context) error {
 	g.Go(func() (err error) {
 		p.Postgres, err = postgres.Start(gctx, p.options.Postgres)
 		if err == nil {
-			p.ready("postgresql")
+			p.Report("postgresql is ready")
 		}
 		return err
 	})
 	g.Go(func() (err error) {
 		p.OpenBao, err = openbao.Start(gctx, openbao.Options{Dir: p.Logs, Binary: p.bin[toolchain.KVServer]})
 		if err == nil {
-			p.ready(filepath.Base(p.bin[toolchain.KVServer]))
+			p.Report("%s is ready", filepath.Base(p.bin[toolchain.KVServer]))
 		}
 		return err
 	})

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/openbao"
+	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
 )
 
 // TestPlane starts a control plane, tests its components and stops it.
@@ -32,6 +33,9 @@ func TestPlane(t *testing.T) {
 	t.Run("CrossplaneIsNotAdmin", func(t *testing.T) { testRoles(ctx, t, p) })
 	t.Run("ExternalSecretSyncs", func(t *testing.T) { testExternalSecret(ctx, t, p) })
 	t.Run("Restart", func(t *testing.T) {
+		if err := p.Restart(toolchain.ExternalSecrets); err != nil {
+			t.Errorf("Restart(...): %v", err)
+		}
 		if err := p.RestartCrossplane(ctx); err != nil {
 			t.Errorf("RestartCrossplane(...): %v", err)
 		}

@@ -9,67 +9,90 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
 
-// run starts a tool of package toolchain, and records its process so that Stop ends it. The name
-// identifies the process and its log file.
-func (p *Plane) run(name, tool string, env []string, args ...string) (*process.Process, error) {
+// spec describes a process of a tool of package toolchain. The name identifies the process and its
+// log file.
+func (p *Plane) spec(name, tool string, env []string, args ...string) process.Spec {
+	// The environment is fixed: proxies or kubeconfigs of the user must not change the control plane.
+	return process.Spec{
+		Name: name, Path: p.bin[tool], Args: args, Env: append([]string{"HOME=" + p.Dir, "PATH=/usr/bin:/bin"}, env...),
+		Dir: p.Dir, LogFile: filepath.Join(p.Logs, name+".log"),
+	}
+}
+
+// run starts a process, and records it so that Stop ends it.
+func (p *Plane) run(s process.Spec) (*process.Process, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.stopped {
-		return nil, fmt.Errorf("cannot start %s: the control plane was stopped", name)
+		return nil, fmt.Errorf("cannot start %s: the control plane was stopped", s.Name)
 	}
-	// The environment is fixed: proxies or kubeconfigs of the user must not change the control plane.
-	proc, err := process.Start(process.Spec{
-		Name: name, Path: p.bin[tool], Args: args, Env: append([]string{"HOME=" + p.Dir, "PATH=/usr/bin:/bin"}, env...),
-		Dir: p.Dir, LogFile: filepath.Join(p.Logs, name+".log"),
-	})
-	if err != nil {
-		return nil, err
+	proc, err := process.Start(s)
+	if err == nil {
+		p.processes[s.Name] = proc
 	}
-	p.processes[name] = proc
-	return proc, nil
+	return proc, err
 }
 
 // serve starts a tool under its own name, and waits until its health URL answers.
 func (p *Plane) serve(ctx context.Context, name, health string, env []string, args ...string) error {
-	proc, err := p.run(name, name, env, args...)
+	proc, err := p.run(p.spec(name, name, env, args...))
 	if err != nil {
 		return err
 	}
 	check := func(ctx context.Context) error { return process.Probe(ctx, health) }
-	if err := proc.Wait(ctx, process.Report(check, func(error) { p.report("still waiting for %s", name) })); err != nil {
+	if err := proc.Wait(ctx, p.reporting(name, check)); err != nil {
 		return err
 	}
-	p.ready(name)
+	p.Report("%s is ready", name)
 	return nil
-}
-
-// wait polls a check until it succeeds, and reports what it waits for.
-func (p *Plane) wait(ctx context.Context, what string, check func(context.Context) error) error {
-	return process.Poll(ctx, process.Report(check, func(err error) { p.report("still waiting for %s: %v", what, err) }))
 }
 
 // Restart kills a process of the control plane, for example toolchain.Crossplane, and starts it again.
 // It does not wait until it is ready.
 func (p *Plane) Restart(name string) error {
+	proc, err := p.kill(name)
+	if err == nil {
+		_, err = p.run(proc.Spec)
+	}
+	return err
+}
+
+// kill kills a process of the control plane, and returns it.
+func (p *Plane) kill(name string) (*process.Process, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	proc, ok := p.processes[name]
 	if !ok || p.stopped {
-		return fmt.Errorf("%s is not running", name)
+		return nil, fmt.Errorf("%s is not running", name)
 	}
-	proc, err := proc.Restart()
-	if err != nil {
-		return err
+	proc.Kill()
+	return proc, nil
+}
+
+// WaitFor polls a check until it succeeds, and reports what it waits for. When the context ends, it
+// returns the last error of the check.
+func (p *Plane) WaitFor(ctx context.Context, what string, check func(context.Context) error) error {
+	if err := process.Poll(ctx, p.reporting(what, check)); err != nil {
+		return fmt.Errorf("timed out waiting for %s: %w", what, err)
 	}
-	p.processes[name] = proc
 	return nil
 }
 
-// ready reports that a component is ready.
-func (p *Plane) ready(component string) { p.report("%s is ready", component) }
+// reporting returns a check that also reports its error, every 30 seconds.
+func (p *Plane) reporting(what string, check func(context.Context) error) func(context.Context) error {
+	last := time.Now()
+	return func(ctx context.Context) error {
+		err := check(ctx)
+		if err != nil && time.Since(last) >= 30*time.Second {
+			last = time.Now()
+			p.Report("still waiting for %s: %v", what, err)
+		}
+		return err
+	}
+}
 
-// report writes a line about the progress of the start.
-func (p *Plane) report(format string, args ...any) {
+// Report writes a line to Options.Progress, with the time since the start.
+func (p *Plane) Report(format string, args ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	_, _ = fmt.Fprintf(p.options.Progress, "%5.1fs  %s\n", time.Since(p.started).Seconds(), fmt.Sprintf(format, args...))

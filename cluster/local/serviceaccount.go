@@ -21,7 +21,7 @@ const tokenSeconds = 30 * 24 * 60 * 60
 func (p *Plane) ServiceAccountConfig(ctx context.Context, namespace, name string) (*rest.Config, error) {
 	sa := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	req := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: ptr.To[int64](tokenSeconds)}}
-	if err := Retry(ctx, func() error { return p.client.SubResource("token").Create(ctx, sa, req) }); err != nil {
+	if err := retry(ctx, func() error { return p.client.SubResource("token").Create(ctx, sa, req) }); err != nil {
 		return nil, fmt.Errorf("cannot request token of ServiceAccount \"%s/%s\": %w", namespace, name, err)
 	}
 	cfg := p.Config()

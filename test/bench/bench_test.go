@@ -19,7 +19,6 @@ import (
 	oncallv1alpha1 "github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	terdutv1alpha1 "github.com/ryuvia/provider-terdut/apis/v1alpha1"
-	"github.com/ryuvia/provider-terdut/cluster/local"
 )
 
 var (
@@ -125,7 +124,7 @@ func BenchmarkContracts(b *testing.B) {
 		objects[i] = s.object(terdutv1alpha1.SecretContractGroupVersionKind, name, `
 secretRef: {name: %s}
 requiredKeys: [{name: password, minLength: 4}]`, name)
-		s.must(local.Create(b.Context(), p.Client, s.secret(name, "x"), objects[i]))
+		s.must(p.Create(b.Context(), s.secret(name, "x"), objects[i]))
 	}
 	s.waitForCondition(objects, "Satisfied", corev1.ConditionFalse)
 

@@ -128,7 +128,7 @@ func TestProcess(t *testing.T) {
 		t.Error("the webhook does not start with the base URL")
 	}
 	(tester{t, "http://" + control}).want(200, "GET", "/state", "", "")
-	log, err := os.ReadFile(p.LogFile())
+	log, err := os.ReadFile(filepath.Join(dir, "log"))
 	if err != nil || strings.Contains(string(log), key) || strings.Contains(string(log), in.get(t, "key")) || strings.Contains(string(log), pg.Password) {
 		t.Errorf("the log cannot be read or holds a secret: %v", err)
 	}

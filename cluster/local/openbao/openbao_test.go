@@ -2,6 +2,7 @@ package openbao
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,8 +18,9 @@ func TestServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	var servers []*Server
-	for range 2 {
-		s, err := Start(ctx, Options{Dir: t.TempDir(), Binary: binary})
+	dirs := []string{t.TempDir(), t.TempDir()}
+	for _, dir := range dirs {
+		s, err := Start(ctx, Options{Dir: dir, Binary: binary})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +53,7 @@ func TestServer(t *testing.T) {
 	if _, err := s.Root().Sys().HealthWithContext(ctx); err == nil {
 		t.Error("the stopped server answers")
 	}
-	log, err := os.ReadFile(s.process.LogFile())
+	log, err := os.ReadFile(filepath.Join(dirs[0], "openbao.log"))
 	if err != nil {
 		t.Fatal(err)
 	}

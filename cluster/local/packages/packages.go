@@ -11,9 +11,6 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/crane"
 	"github.com/google/go-containerregistry/pkg/registry"
-	"golang.org/x/sync/errgroup"
-
-	"github.com/ryuvia/provider-terdut/cluster/images"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
@@ -50,19 +47,4 @@ func (r *Registry) Push(ctx context.Context, pkg, version string, img v1.Image) 
 		return fmt.Errorf("cannot push package %q: %w", pkg, err)
 	}
 	return nil
-}
-
-// PushAll builds and pushes packages.
-func (r *Registry) PushAll(ctx context.Context, b *images.Builder, version string, pkgs []images.Package) error {
-	g, ctx := errgroup.WithContext(ctx)
-	for _, p := range pkgs {
-		g.Go(func() error {
-			img, err := b.Build(ctx, p)
-			if err != nil {
-				return err
-			}
-			return r.Push(ctx, p.Name, version, img)
-		})
-	}
-	return g.Wait()
 }

@@ -4,58 +4,45 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	osuser "os/user"
+	"os/user"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 )
 
-// An account is the operating system user that runs the server when the caller is root, because
-// PostgreSQL refuses to run as root. A nil account is the current user, and its methods do nothing.
-type account struct {
-	name     string
-	uid, gid uint32
-}
+// PostgreSQL refuses to run as root. If the caller is root, the server runs as another user, who
+// needs access to its files.
 
-// unprivileged returns the account for the server, or nil if the current user is not root.
-func unprivileged() (*account, error) {
+// serverUser returns the user that runs the server. It is nil, the current user, unless that is root.
+func serverUser() (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil
 	}
 	for _, name := range []string{"postgres", "nobody"} {
-		u, err := osuser.Lookup(name)
+		u, err := user.Lookup(name)
 		if err != nil {
 			continue
 		}
 		uid, uerr := strconv.ParseUint(u.Uid, 10, 32)
 		gid, gerr := strconv.ParseUint(u.Gid, 10, 32)
-		if errors.Join(uerr, gerr) == nil {
-			return &account{name: name, uid: uint32(uid), gid: uint32(gid)}, nil
-		}
+		return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, errors.Join(uerr, gerr)
 	}
 	return nil, errors.New("cannot run PostgreSQL as root: there is no user postgres or nobody")
 }
 
-func (a *account) credential() *syscall.Credential {
-	if a == nil {
+// chown makes the server's user the owner of a file.
+func (s *Server) chown(path string) error {
+	if s.user == nil {
 		return nil
 	}
-	return &syscall.Credential{Uid: a.uid, Gid: a.gid}
+	return os.Chown(path, int(s.user.Uid), int(s.user.Gid))
 }
 
-// chown makes the account the owner of a file.
-func (a *account) chown(path string) error {
-	if a == nil {
-		return nil
-	}
-	return os.Chown(path, int(a.uid), int(a.gid))
-}
-
-// allowTraversal lets the account enter dir by adding execute permission. It changes only dir and
-// its parents below the system's temporary folder.
-func (a *account) allowTraversal(dir string) error {
-	if a == nil {
+// allowTraversal lets the server's user enter dir by adding execute permission. It changes only dir
+// and its parents below the system's temporary folder.
+func allowTraversal(dir string) error {
+	if os.Geteuid() != 0 {
 		return nil
 	}
 	tmp := filepath.Clean(os.TempDir()) + string(filepath.Separator)
@@ -68,7 +55,7 @@ func (a *account) allowTraversal(dir string) error {
 			continue
 		}
 		if d != dir && !strings.HasPrefix(d, tmp) {
-			return fmt.Errorf("cannot run PostgreSQL in %q: its user %s cannot enter %q", dir, a.name, d)
+			return fmt.Errorf("cannot run PostgreSQL in %q: it does not run as root, and other users cannot enter %q", dir, d)
 		}
 		if err := os.Chmod(d, fi.Mode().Perm()|0o011); err != nil {
 			return fmt.Errorf("cannot change mode of folder %q: %w", d, err)

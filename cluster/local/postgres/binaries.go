@@ -135,10 +135,6 @@ func Install(ctx context.Context, packages ...string) (string, error) {
 // cacheDir returns the cache folder of the project, or rootCache if the server's user cannot read
 // it.
 func cacheDir() (string, error) {
-	user, err := unprivileged()
-	if err != nil {
-		return "", err
-	}
 	dir, err := toolchain.CacheDir()
 	if err != nil {
 		return "", err
@@ -146,7 +142,7 @@ func cacheDir() (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("cannot create cache folder: %w", err)
 	}
-	if err := user.allowTraversal(dir); err != nil {
+	if err := allowTraversal(dir); err != nil {
 		return rootCache, os.MkdirAll(rootCache, 0o755)
 	}
 	return dir, nil

@@ -11,7 +11,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"net"
 	"os"
@@ -41,11 +40,9 @@ const (
 
 // Options of a server.
 type Options struct {
-	// Dir is the folder for data, certificates, the superuser's password and the log. If an earlier
-	// server used the folder, its data is kept.
+	// Dir is the folder for data, certificates, the superuser's password and the log. Each server needs
+	// its own.
 	Dir string
-	// Port to listen on. The default is a free port.
-	Port int
 	// TLS enables TLS, with a certificate for Host and the loopback addresses.
 	TLS bool
 	// Conf has additional configuration parameters, for example log_statement.
@@ -70,20 +67,17 @@ type Server struct {
 	LogFile string
 
 	bin  string
-	user *account
+	user *syscall.Credential
 	proc *process.Process
 }
 
-// Start starts a server and waits until it accepts connections.
+// Start creates a server on a free port, and waits until it accepts connections.
 func Start(ctx context.Context, o Options) (*Server, error) {
 	bin, err := Binaries(ctx, o.Major)
 	if err != nil {
 		return nil, err
 	}
-	if !hasBinaries(bin) {
-		return nil, fmt.Errorf("cannot find initdb and postgres in %q", bin)
-	}
-	user, err := unprivileged()
+	user, err := serverUser()
 	if err != nil {
 		return nil, err
 	}
@@ -93,22 +87,16 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("cannot create folder of PostgreSQL: %w", err)
 	}
-	if err := user.allowTraversal(o.Dir); err != nil {
+	if err := allowTraversal(o.Dir); err != nil {
 		return nil, err
 	}
 
 	s := &Server{
-		Options: o, Host: Host, HostAddr: HostAddr, Port: o.Port, Superuser: superuser,
+		Options: o, Host: Host, HostAddr: HostAddr, Port: process.FreePort(), Superuser: superuser, Password: rand.Text(),
 		LogFile: filepath.Join(o.Dir, "postgres.log"), bin: bin, user: user,
 	}
-	if s.Port == 0 {
-		s.Port = process.FreePort()
-	}
-	if s.Password, err = superuserPassword(s.passwordFile()); err != nil {
-		return nil, err
-	}
 	if o.TLS {
-		if s.CABundle, err = s.certificates(); err != nil {
+		if err := s.GenerateCertificates(); err != nil {
 			return nil, err
 		}
 	}
@@ -137,7 +125,7 @@ func (s *Server) Upgrade(ctx context.Context, major int) (err error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, "pg_upgrade"), "--link", "--no-sync", "--socketdir=/tmp", "-U", s.Superuser,
 		"-b", oldBin, "-d", oldData, "-D", s.dataDir(), "-p", strconv.Itoa(s.Port), "-P", strconv.Itoa(s.Port))
 	cmd.Dir, cmd.Env = oldData, []string{"PGPASSWORD=" + s.Password}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.user.credential()}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.user}
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot upgrade PostgreSQL: %w\n%s", err, out)
 	}
@@ -168,54 +156,37 @@ func (s *Server) Connect(ctx context.Context, database string) (*pgx.Conn, error
 	return pgx.Connect(ctx, s.ConnString(database))
 }
 
-func (s *Server) dataDir() string      { return filepath.Join(s.Options.Dir, "data") }
-func (s *Server) tlsDir() string       { return filepath.Join(s.Options.Dir, "tls") }
-func (s *Server) passwordFile() string { return filepath.Join(s.Options.Dir, "superuser-password") }
+func (s *Server) dataDir() string { return filepath.Join(s.Options.Dir, "data") }
+func (s *Server) tlsDir() string  { return filepath.Join(s.Options.Dir, "tls") }
 
-// certificates creates the server's certificate if the folder has none, and returns that of its CA.
-func (s *Server) certificates() ([]byte, error) {
-	dir := s.tlsDir()
-	if ca, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err == nil {
-		return ca, nil
-	}
+// GenerateCertificates creates a new CA and the server's certificate, and sets CABundle. A running
+// server uses them after Restart.
+func (s *Server) GenerateCertificates() error {
 	cert, key, err := certutil.GenerateSelfSignedCertKey(Host, []net.IP{net.ParseIP(HostAddr), net.IPv6loopback}, nil)
 	if err != nil {
-		return nil, fmt.Errorf("cannot generate certificates: %w", err)
+		return fmt.Errorf("cannot generate certificates: %w", err)
 	}
-	_, ca := pem.Decode(cert) // The certificate of the CA follows that of the server.
+	_, s.CABundle = pem.Decode(cert) // The certificate of the CA follows that of the server.
+	dir := s.tlsDir()
 	keyFile := filepath.Join(dir, "server.key")
-	if err := errors.Join(
+	return errors.Join(
 		os.MkdirAll(dir, 0o755),
 		os.WriteFile(keyFile, key, 0o600),
-		s.user.chown(keyFile),
+		s.chown(keyFile),
 		os.WriteFile(filepath.Join(dir, "server.crt"), cert, 0o644),
-		os.WriteFile(filepath.Join(dir, "ca.crt"), ca, 0o644), // The last file: the others are complete if it exists.
-	); err != nil {
-		return nil, fmt.Errorf("cannot write certificates: %w", err)
-	}
-	return ca, nil
+		os.WriteFile(filepath.Join(dir, "ca.crt"), s.CABundle, 0o644),
+	)
 }
 
-// initialise creates the data folder if it does not exist. An interrupted call leaves no data
-// folder.
+// initialise creates the data folder.
 func (s *Server) initialise(ctx context.Context) error {
-	if _, err := os.Stat(filepath.Join(s.dataDir(), "PG_VERSION")); err == nil {
-		return nil
-	}
-	tmp := s.dataDir() + ".new"
-	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o700), s.user.chown(tmp), s.user.chown(s.passwordFile())); err != nil {
+	data, password := s.dataDir(), filepath.Join(s.Options.Dir, "superuser-password")
+	if err := errors.Join(os.Mkdir(data, 0o700), s.chown(data), os.WriteFile(password, []byte(s.Password), 0o600), s.chown(password)); err != nil {
 		return fmt.Errorf("cannot prepare data folder: %w", err)
 	}
 	// The default for checksums depends on the version, and pg_upgrade needs the same setting.
-	p, err := process.Start(s.spec("initdb", "-D", tmp, "-U", s.Superuser, "--pwfile", s.passwordFile(),
+	return process.Run(ctx, s.spec("initdb", "-D", data, "-U", s.Superuser, "--pwfile", password,
 		"-A", "scram-sha-256", "-E", "UTF8", "--locale=C", "--no-sync", "--data-checksums"))
-	if err != nil {
-		return err
-	}
-	if err := p.WaitForExit(ctx); err != nil {
-		return err
-	}
-	return os.Rename(tmp, s.dataDir())
 }
 
 // start runs postgres on the existing data folder, and waits until it accepts connections.
@@ -258,17 +229,7 @@ func (s *Server) spec(name string, args ...string) process.Spec {
 	// Downloaded binaries have their own libraries. The environment is fixed, so that PG* variables
 	// of the caller have no effect.
 	env := []string{"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "TZ=UTC", "LD_LIBRARY_PATH=" + filepath.Join(filepath.Dir(s.bin), "lib")}
-	return process.Spec{Name: name, Path: filepath.Join(s.bin, name), Args: args, Env: env, Dir: "/", LogFile: s.LogFile, Credential: s.user.credential()}
-}
-
-// superuserPassword returns the password in a file. If the file does not exist, it generates one.
-func superuserPassword(file string) (string, error) {
-	b, err := os.ReadFile(file)
-	if !errors.Is(err, fs.ErrNotExist) {
-		return string(b), err
-	}
-	password := rand.Text()
-	return password, os.WriteFile(file, []byte(password), 0o600)
+	return process.Spec{Name: name, Path: filepath.Join(s.bin, name), Args: args, Env: env, Dir: "/", LogFile: s.LogFile, Credential: s.user}
 }
 
 // quote quotes a value of a connection string.

@@ -42,7 +42,7 @@ func TestServer(t *testing.T) {
 		t.Errorf("first start: -want, +got:\n%s", diff)
 	}
 
-	port, password := s.Port, s.Password
+	port := s.Port
 	if err := s.Restart(ctx); err != nil {
 		t.Fatal(err)
 	}
@@ -56,17 +56,5 @@ func TestServer(t *testing.T) {
 	s.Stop()
 	if _, err := s.Connect(ctx, "postgres"); err == nil {
 		t.Error("the stopped server still accepts connections")
-	}
-
-	// Another start with the same folder keeps data, password and CA.
-	ca := s.CABundle
-	if s, err = Start(ctx, o); err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(want, ask()); diff != "" {
-		t.Errorf("same folder: -want, +got:\n%s", diff)
-	}
-	if s.Password != password || !cmp.Equal(ca, s.CABundle) {
-		t.Error("the second start changed the password or the CA")
 	}
 }

@@ -8,10 +8,7 @@ import (
 	"time"
 )
 
-const (
-	pollInterval   = 100 * time.Millisecond
-	reportInterval = 30 * time.Second
-)
+const pollInterval = 100 * time.Millisecond
 
 // Poll calls check until it succeeds. When the context ends, it returns the error of the last check
 // that was not interrupted. An interrupted check would only report the end of the context.
@@ -32,19 +29,6 @@ func Poll(ctx context.Context, check func(context.Context) error) error {
 			return last
 		case <-t.C:
 		}
-	}
-}
-
-// Report returns a check for Poll that also passes its error to report, every 30 seconds.
-func Report(check func(context.Context) error, report func(error)) func(context.Context) error {
-	last := time.Now()
-	return func(ctx context.Context) error {
-		err := check(ctx)
-		if err != nil && time.Since(last) >= reportInterval {
-			last = time.Now()
-			report(err)
-		}
-		return err
 	}
 }
 

@@ -43,25 +43,12 @@ type Spec struct {
 
 // A Process is a running child.
 type Process struct {
-	spec Spec
+	Spec Spec
+
 	cmd  *exec.Cmd
 	done chan struct{} // Closed after err is set.
 	err  error
 }
-
-// forks returns a channel whose functions all run on one thread that never ends. Start forks there,
-// because Linux kills a child when the thread that forked it ends, see PR_SET_PDEATHSIG in prctl(2).
-// The Go runtime can end any other thread.
-var forks = sync.OnceValue(func() chan<- func() {
-	c := make(chan func())
-	go func() {
-		runtime.LockOSThread()
-		for f := range c {
-			f()
-		}
-	}()
-	return c
-})
 
 // Start starts a process.
 func Start(s Spec) (*Process, error) {
@@ -79,25 +66,43 @@ func Start(s Spec) (*Process, error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: s.Credential}
 	killWithParent(cmd.SysProcAttr)
 
-	started := make(chan error, 1)
-	forks() <- func() { started <- cmd.Start() }
+	p := &Process{Spec: s, cmd: cmd, done: make(chan struct{})}
+	started := make(chan error)
+	go func() {
+		// Linux kills a child when the thread that forked it ends, see PR_SET_PDEATHSIG in prctl(2).
+		// The lock keeps the Go runtime from ending this thread before the child.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		defer close(p.done)
+		started <- cmd.Start()
+		p.err = cmd.Wait() // It returns at once if the start failed.
+	}()
 	if err := <-started; err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", s.Name, err)
 	}
-
-	p := &Process{spec: s, cmd: cmd, done: make(chan struct{})}
-	go func() {
-		defer close(p.done)
-		p.err = cmd.Wait()
-	}()
 	return p, nil
+}
+
+// Run runs a process to its end, and returns an error unless it exits with status 0. It kills the
+// process if the context ends first.
+func Run(ctx context.Context, s Spec) error {
+	p, err := Start(s)
+	if err != nil {
+		return err
+	}
+	select {
+	case <-p.done:
+	case <-ctx.Done():
+		p.Kill()
+	}
+	if p.err != nil {
+		return fmt.Errorf("%s failed, see %s: %w", s.Name, s.LogFile, errors.Join(p.err, ctx.Err()))
+	}
+	return nil
 }
 
 // Pid returns the process ID.
 func (p *Process) Pid() int { return p.cmd.Process.Pid }
-
-// LogFile returns the path of the log file.
-func (p *Process) LogFile() string { return p.spec.LogFile }
 
 // Done returns a channel that is closed when the process has ended.
 func (p *Process) Done() <-chan struct{} { return p.done }
@@ -131,26 +136,6 @@ func (p *Process) Kill() {
 	<-p.done
 }
 
-// Restart kills the process and its group, and starts it again with the same Spec.
-func (p *Process) Restart() (*Process, error) {
-	p.Kill()
-	return Start(p.spec)
-}
-
-// WaitForExit returns an error unless the process exits with status 0. It kills the process if the
-// context ends first.
-func (p *Process) WaitForExit(ctx context.Context) error {
-	select {
-	case <-p.done:
-	case <-ctx.Done():
-		p.Kill()
-	}
-	if p.err != nil {
-		return fmt.Errorf("%s failed, see %s: %w", p.spec.Name, p.spec.LogFile, errors.Join(p.err, ctx.Err()))
-	}
-	return nil
-}
-
 // Wait polls a readiness check until it succeeds. It fails after StartTimeout, or when the process
 // or the context ends first.
 func (p *Process) Wait(ctx context.Context, check func(context.Context) error) error {
@@ -167,9 +152,9 @@ func (p *Process) Wait(ctx context.Context, check func(context.Context) error) e
 		return nil
 	}
 	if p.Ended() {
-		return fmt.Errorf("%s ended before it was ready, see %s: %w", p.spec.Name, p.spec.LogFile, errors.Join(p.err, err))
+		return fmt.Errorf("%s ended before it was ready, see %s: %w", p.Spec.Name, p.Spec.LogFile, errors.Join(p.err, err))
 	}
-	return fmt.Errorf("%s is not ready, see %s: %w", p.spec.Name, p.spec.LogFile, err)
+	return fmt.Errorf("%s is not ready, see %s: %w", p.Spec.Name, p.Spec.LogFile, err)
 }
 
 // WaitForPort waits until the process accepts TCP connections at an address.

@@ -49,10 +49,10 @@ func (p *Product) configure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := p.Plane.OpenBao.CreateNamespaceRole(ctx, local.KubernetesAuth, install.NamespaceAccess, install.NamespacePolicy); err != nil {
+	if err := p.OpenBao.CreateNamespaceRole(ctx, local.KubernetesAuth, install.NamespaceAccess, install.NamespacePolicy); err != nil {
 		return err
 	}
-	server := p.Plane.Postgres
+	server := p.Postgres
 	pg := &postgresqlv1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
 	pg.Spec.Host, pg.Spec.HostAddr, pg.Spec.Port = server.Host, &server.HostAddr, int32(server.Port)
 	if server.Options.TLS {
@@ -65,13 +65,13 @@ func (p *Product) configure(ctx context.Context) error {
 	}
 
 	bao := &openbaov1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
-	bao.Spec.Address = p.Plane.OpenBao.Address
+	bao.Spec.Address = p.OpenBao.Address
 	bao.Spec.Mount = openbao.Mount
 	bao.Spec.Auth.Token = &openbaov1alpha1.TokenAuth{SecretRef: commonv1alpha1.SecretKeySelector{
 		LocalSecretKeySelector: commonv1alpha1.LocalSecretKeySelector{Name: openbaoSecret, Key: tokenKey}, Namespace: local.SystemNamespace,
 	}}
 
-	if err := local.Create(ctx, p.Client,
+	if err := p.Create(ctx,
 		secret(postgresSecret, map[string]string{"username": ManagementRole, "password": password}),
 		secret(openbaoSecret, map[string]string{tokenKey: token}),
 		install.NamespaceStore(map[string]any{"server": bao.Spec.Address, "path": bao.Spec.Mount}), pg, bao,
@@ -79,25 +79,25 @@ func (p *Product) configure(ctx context.Context) error {
 		return err
 	}
 	if err := p.WaitFor(ctx, "provider configs to be healthy", func(ctx context.Context) error {
-		for _, o := range []resource.ProviderConfig{pg, bao} {
+		for server, o := range map[string]resource.ProviderConfig{"PostgreSQL": pg, "OpenBao": bao} {
 			if err := p.Client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
-				return fmt.Errorf("cannot get %s: %w", local.Kind(p.Client, o), err)
+				return fmt.Errorf("cannot get the config of %s: %w", server, err)
 			}
 			if c := o.GetCondition(postgresqlv1alpha1.TypeHealthy); c.Status != corev1.ConditionTrue {
-				return fmt.Errorf("%s is not healthy: %s %s", local.Kind(p.Client, o), c.Reason, c.Message)
+				return fmt.Errorf("the config of %s is not healthy: %s %s", server, c.Reason, c.Message)
 			}
 		}
 		return nil
 	}); err != nil {
 		return err
 	}
-	p.report("ClusterProviderConfigs are healthy")
+	p.Report("ClusterProviderConfigs are healthy")
 	return nil
 }
 
 // createManagementRole creates the role and grants of docs/platform/install.md.
 func (p *Product) createManagementRole(ctx context.Context, password string) error {
-	conn, err := p.Plane.Postgres.Connect(ctx, "postgres")
+	conn, err := p.Postgres.Connect(ctx, "postgres")
 	if err != nil {
 		return fmt.Errorf("cannot connect to PostgreSQL as superuser: %w", err)
 	}
@@ -117,7 +117,7 @@ func (p *Product) createManagementRole(ctx context.Context, password string) err
 // createToken creates a token with the policies of docs/platform/install.md, extended to all paths of the
 // mount.
 func (p *Product) createToken(ctx context.Context) (string, error) {
-	root := p.Plane.OpenBao.Root()
+	root := p.OpenBao.Root()
 	policies := map[string]string{Provider: "openbao-policy.hcl", Provider + "-access": "openbao-access-policy.hcl"}
 	for name, file := range policies {
 		policy, err := os.ReadFile(filepath.Join(p.root, "package", "install", file))

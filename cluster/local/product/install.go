@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -68,15 +71,22 @@ func (p *Product) push(ctx context.Context, s Source) error {
 		// Crossplane upgrades a package only if its digest changes, so the programs get the version.
 		b.Version, b.Cache = s.Version, filepath.Join(b.Cache, s.Version)
 	}
-	if err := p.registry.PushAll(ctx, b, s.Version, images.Packages()); err != nil {
-		return err
+	g, ctx := errgroup.WithContext(ctx)
+	for _, pkg := range images.Packages() {
+		g.Go(func() error {
+			img, err := b.Build(ctx, pkg)
+			if err != nil {
+				return err
+			}
+			return p.registry.Push(ctx, pkg.Name, s.Version, img)
+		})
 	}
-	p.report("packages are built and pushed as %s", s.Version)
-	return nil
+	return g.Wait()
 }
 
 // install applies the install manifest, with the local registry as a mirror, and waits for the packages.
 func (p *Product) install(ctx context.Context, s Source) error {
+	p.Report("installing the packages as %s", s.Version)
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
 	manifests, err := release.Manifests(s.Dir, p.Registry(), s.Version, images.Packages())
@@ -100,12 +110,27 @@ func (p *Product) install(ctx context.Context, s Source) error {
 	}); err != nil {
 		return err
 	}
-	p.report("packages are installed as %s", s.Version)
+	p.Report("packages are installed as %s", s.Version)
 	crds, err := s.crdNames()
 	if err != nil {
 		return err
 	}
-	return p.Plane.WaitForCRDs(ctx, crds...)
+	return p.WaitForCRDs(ctx, crds...)
+}
+
+// InstallKubectl builds kubectl and the plugin, and returns a folder for PATH that has both.
+func (p *Product) InstallKubectl(ctx context.Context, progress io.Writer) (string, error) {
+	tools, err := toolchain.Ensure(ctx, []string{toolchain.Kubectl}, progress)
+	if err != nil {
+		return "", err
+	}
+	plugin, err := images.Local(p.root).Binary(ctx, images.Plugin())
+	if err != nil {
+		return "", err
+	}
+	bin := filepath.Join(p.Dir, "bin")
+	return bin, errors.Join(os.MkdirAll(bin, 0o755),
+		os.Symlink(tools[toolchain.Kubectl], filepath.Join(bin, "kubectl")), os.Symlink(plugin, filepath.Join(bin, "kubectl-terdut")))
 }
 
 // Dependency returns the name that Crossplane gives to a package that it installs as a dependency.

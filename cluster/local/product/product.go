@@ -30,7 +30,6 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/images"
 	"github.com/ryuvia/provider-terdut/cluster/local"
 	"github.com/ryuvia/provider-terdut/cluster/local/packages"
-	"github.com/ryuvia/provider-terdut/cluster/local/process"
 	packageruntime "github.com/ryuvia/provider-terdut/cluster/local/runtime"
 	"github.com/ryuvia/provider-terdut/cluster/local/servers"
 	"github.com/ryuvia/provider-terdut/cluster/local/toolchain"
@@ -78,7 +77,9 @@ type Options struct {
 
 // A Product runs on a control plane.
 type Product struct {
-	Plane   *local.Plane
+	// Plane provides methods such as Apply and WaitFor.
+	*local.Plane
+
 	Runtime *packageruntime.Runtime
 	// Servers are the on-call servers of TerdutServers.
 	Servers *servers.Servers
@@ -118,7 +119,7 @@ func Start(ctx context.Context, o Options) (*Product, error) {
 	}
 	if err := p.start(ctx); err != nil {
 		if p.Plane != nil && !errors.Is(ctx.Err(), context.Canceled) {
-			err = p.Plane.Failed(fmt.Errorf("cannot start the product: %w", err))
+			err = p.Failed(fmt.Errorf("cannot start the product: %w", err))
 		}
 		p.Stop()
 		return nil, err
@@ -172,7 +173,7 @@ func (p *Product) start(ctx context.Context) error {
 // startControllers starts the controllers that run packages and on-call servers as processes.
 func (p *Product) startControllers(standIn string) error {
 	pods := cache.ByObject{Label: labels.SelectorFromSet(labels.Set{"app.kubernetes.io/name": servers.AppName})}
-	mgr, err := manager.New(p.Plane.Config(), manager.Options{
+	mgr, err := manager.New(p.Config(), manager.Options{
 		Scheme:  p.Client.Scheme(),
 		Logger:  logr.Discard(),
 		Metrics: server.Options{BindAddress: "0"},
@@ -190,15 +191,15 @@ func (p *Product) startControllers(standIn string) error {
 		cancel()
 		running.Wait()
 	}
-	if p.Servers, err = servers.Setup(mgr, servers.Options{Binary: standIn, Dir: filepath.Join(p.Plane.Dir, "servers"), Logs: p.Plane.Logs}); err != nil {
+	if p.Servers, err = servers.Setup(mgr, servers.Options{Binary: standIn, Dir: filepath.Join(p.Dir, "servers"), Logs: p.Logs}); err != nil {
 		return err
 	}
 	if p.Runtime, err = packageruntime.Setup(mgr, packageruntime.Options{
 		Namespace: local.SystemNamespace,
-		Dir:       filepath.Join(p.Plane.Dir, "packages"),
-		Logs:      p.Plane.Logs,
+		Dir:       filepath.Join(p.Dir, "packages"),
+		Logs:      p.Logs,
 		ProviderKubeconfig: func(ctx context.Context, pkg string) (string, error) {
-			return p.Plane.ServiceAccountKubeconfig(ctx, local.SystemNamespace, pkg, p.options.ProviderConfig)
+			return p.ServiceAccountKubeconfig(ctx, local.SystemNamespace, pkg, p.options.ProviderConfig)
 		},
 		// The proxy resolves the names of on-call servers. Go never uses a proxy for loopback addresses.
 		ProviderProxy: p.Servers.ProxyURL().String(),
@@ -209,7 +210,7 @@ func (p *Product) startControllers(standIn string) error {
 	}
 	running.Go(func() {
 		if err := mgr.Start(ctx); err != nil {
-			p.report("cannot run packages and on-call servers: %v", err)
+			p.Report("cannot run packages and on-call servers: %v", err)
 		}
 	})
 	return nil
@@ -237,29 +238,11 @@ func (p *Product) Stop() {
 // Registry returns host and port of the registry with the packages.
 func (p *Product) Registry() string { return p.registry.Address() }
 
-// Apply applies YAML documents as the administrator.
-func (p *Product) Apply(ctx context.Context, documents []byte) error {
-	return p.Plane.Apply(ctx, documents)
-}
-
 // ApplyFile applies a file of this repository as the administrator.
 func (p *Product) ApplyFile(ctx context.Context, path string) error {
 	documents, err := os.ReadFile(filepath.Join(p.root, path))
 	if err != nil {
 		return fmt.Errorf("cannot read manifest: %w", err)
 	}
-	return p.Plane.Apply(ctx, documents)
-}
-
-// WaitFor polls a check until it succeeds, and reports what it waits for. When the context ends, it
-// returns the last error of the check.
-func (p *Product) WaitFor(ctx context.Context, what string, check func(context.Context) error) error {
-	if err := process.Poll(ctx, process.Report(check, func(err error) { p.report("still waiting for %s: %v", what, err) })); err != nil {
-		return fmt.Errorf("timed out waiting for %s: %w", what, err)
-	}
-	return nil
-}
-
-func (p *Product) report(format string, args ...any) {
-	_, _ = fmt.Fprintf(p.options.Plane.Progress, "        "+format+"\n", args...)
+	return p.Apply(ctx, documents)
 }

@@ -102,13 +102,8 @@ func TestRotatedCA(t *testing.T) {
 		c := reservation("rotated ca")
 		must(t, "ensure", ensure(ctx, i, c, testPassword))
 
-		pg.Stop()
-		must(t, "remove certificates", os.RemoveAll(filepath.Join(pg.Options.Dir, "tls")))
-		o := pg.Options
-		o.Port = pg.Port
-		s, err := postgres.Start(ctx, o)
-		must(t, "start", err)
-		t.Cleanup(s.Stop)
+		must(t, "replace certificates", pg.GenerateCertificates())
+		must(t, "restart", pg.Restart(ctx))
 
 		_, observe := i.Observe(ctx, c.Names)
 		role := i.EnsureRole(ctx, c, anyRole)
@@ -117,9 +112,9 @@ func TestRotatedCA(t *testing.T) {
 				t.Errorf("want an untrusted server, got %v", err)
 			}
 		}
-		both := open(t, cfg, func(c *Config) { c.CABundle = append(append([]byte{}, c.CABundle...), s.CABundle...) })
+		both := open(t, cfg, func(c *Config) { c.CABundle = append(append([]byte{}, c.CABundle...), pg.CABundle...) })
 		must(t, "both", ensure(ctx, both, c, testPassword))
-		next := open(t, cfg, func(c *Config) { c.CABundle = s.CABundle })
+		next := open(t, cfg, func(c *Config) { c.CABundle = pg.CABundle })
 		must(t, "the new one", ensure(ctx, next, c, testPassword))
 		must(t, "remove", remove(ctx, next, c))
 	})
