@@ -1,3 +1,5 @@
+// Package connect creates clients from provider configs. All managed resources of a provider config
+// share a client until the provider config or one of its Secrets changes.
 package connect
 
 import (

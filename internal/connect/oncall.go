@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	commonv1alpha1 "github.com/ryuvia/provider-terdut/apis/common/v1alpha1"
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
@@ -96,7 +97,7 @@ func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Serve
 
 // token returns the API key in the Secret of a provider config. If the config is being deleted and
 // the Secret no longer exists, it returns the key that it read last.
-func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *secretKey) (terdut.Secret, error) {
+func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *commonv1alpha1.SecretKeySelector) (terdut.Secret, error) {
 	v, err := o.secrets.credential(ctx, key)
 	if _, missing := errors.AsType[*MissingSecretError](err); missing && meta.WasDeleted(pc) {
 		if last, ok := o.tokens.Load(pc.GetUID()); ok {
@@ -169,17 +170,17 @@ func (o *Oncall) ServerOf(ctx context.Context, c *credential.Credential) (*Serve
 // Secrets returns the Secrets that a provider config refers to.
 func (o *Oncall) Secrets(pc resource.ProviderConfig) []types.NamespacedName {
 	if key := apiKeyRef(pc); key != nil {
-		return []types.NamespacedName{key.NamespacedName}
+		return []types.NamespacedName{secretOf(key)}
 	}
 	return nil
 }
 
 // apiKeyRef returns the secretRef of a provider config, or nil.
-func apiKeyRef(pc resource.ProviderConfig) *secretKey {
+func apiKeyRef(pc resource.ProviderConfig) *commonv1alpha1.SecretKeySelector {
 	if c, ok := pc.(*v1alpha1.ProviderConfig); ok {
-		return localKey(c.Spec.SecretRef, c.Namespace)
+		return inNamespace(c.Namespace, c.Spec.SecretRef)
 	}
-	return clusterKey(&pc.(*v1alpha1.ClusterProviderConfig).Spec.SecretRef)
+	return &pc.(*v1alpha1.ClusterProviderConfig).Spec.SecretRef
 }
 
 // Forget deletes the key of a deleted provider config.

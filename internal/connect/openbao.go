@@ -27,7 +27,7 @@ type OpenBao struct {
 	kube    client.Client
 	secrets *Secrets
 	usage   resource.ModernTracker
-	pool    *pool[*openbao.Client]
+	pool    pool[openbao.Client]
 	// Adjust can change the configuration of new clients. Tests use it to inject faults.
 	Adjust func(*openbao.Config)
 }
@@ -35,7 +35,7 @@ type OpenBao struct {
 // NewOpenBao returns an OpenBao. The tracker can be nil.
 func NewOpenBao(kube client.Client, s *Secrets, t resource.ModernTracker) *OpenBao {
 	closeClient := func(c *openbao.Client) { c.Close(context.Background()) }
-	return &OpenBao{kube: kube, secrets: s, usage: t, pool: newPool(closeClient)}
+	return &OpenBao{kube: kube, secrets: s, usage: t, pool: pool[openbao.Client]{close: closeClient}}
 }
 
 // An OpenBaoConfig is a ProviderConfig or ClusterProviderConfig.
@@ -47,12 +47,8 @@ type OpenBaoConfig struct {
 	// AllowedNamespaces of a ClusterProviderConfig.
 	AllowedNamespaces commonv1alpha1.AllowedNamespaces
 
-	ca             *secretKey
-	token          *secretKey
-	appRole        *v1alpha1.AppRole
-	secretID       *secretKey
-	kubernetes     *v1alpha1.Kubernetes
-	serviceAccount types.NamespacedName
+	ca   *commonv1alpha1.SecretKeySelector
+	auth v1alpha1.Auth
 }
 
 // ExternalAddress returns the address for External Secrets and users.
@@ -63,10 +59,14 @@ func (c *OpenBaoConfig) ExternalAddress() string {
 // Secrets returns the Secrets that the provider config refers to.
 func (c *OpenBaoConfig) Secrets() []types.NamespacedName {
 	var n []types.NamespacedName
-	for _, k := range []*secretKey{c.ca, c.token, c.secretID} {
-		if k != nil {
-			n = append(n, k.NamespacedName)
-		}
+	if c.ca != nil {
+		n = append(n, secretOf(c.ca))
+	}
+	switch a := c.auth; {
+	case a.Token != nil:
+		n = append(n, secretOf(&a.Token.SecretRef))
+	case a.AppRole != nil:
+		n = append(n, secretOf(&a.AppRole.SecretRef))
 	}
 	return n
 }
@@ -74,29 +74,19 @@ func (c *OpenBaoConfig) Secrets() []types.NamespacedName {
 // OpenBaoConfigOf converts a ProviderConfig or ClusterProviderConfig. All references of a
 // ProviderConfig are to its own namespace.
 func OpenBaoConfigOf(o resource.ProviderConfig) *OpenBaoConfig {
-	if pc, ok := o.(*v1alpha1.ProviderConfig); ok {
-		c := &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, ca: localKey(pc.Spec.CABundleRef, pc.Namespace)}
-		switch a := pc.Spec.Auth; {
-		case a.Token != nil:
-			c.token = localKey(&a.Token.SecretRef, pc.Namespace)
-		case a.AppRole != nil:
-			c.appRole, c.secretID = &a.AppRole.AppRole, localKey(&a.AppRole.SecretRef, pc.Namespace)
-		case a.Kubernetes != nil:
-			c.kubernetes = &a.Kubernetes.Kubernetes
-			c.serviceAccount = types.NamespacedName{Namespace: pc.Namespace, Name: a.Kubernetes.ServiceAccountRef.Name}
-		}
-		return c
+	if pc, ok := o.(*v1alpha1.ClusterProviderConfig); ok {
+		return &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, ca: pc.Spec.CABundleRef, auth: pc.Spec.Auth}
 	}
-	pc := o.(*v1alpha1.ClusterProviderConfig)
-	c := &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, AllowedNamespaces: pc.Spec.AllowedNamespaces, ca: clusterKey(pc.Spec.CABundleRef)}
+	pc := o.(*v1alpha1.ProviderConfig)
+	c := &OpenBaoConfig{Object: pc, Server: pc.Spec.ServerSpec, ca: inNamespace(pc.Namespace, pc.Spec.CABundleRef)}
 	switch a := pc.Spec.Auth; {
 	case a.Token != nil:
-		c.token = clusterKey(&a.Token.SecretRef)
+		c.auth.Token = &v1alpha1.TokenAuth{SecretRef: *inNamespace(pc.Namespace, &a.Token.SecretRef)}
 	case a.AppRole != nil:
-		c.appRole, c.secretID = &a.AppRole.AppRole, clusterKey(&a.AppRole.SecretRef)
+		c.auth.AppRole = &v1alpha1.AppRoleAuth{AppRole: a.AppRole.AppRole, SecretRef: *inNamespace(pc.Namespace, &a.AppRole.SecretRef)}
 	case a.Kubernetes != nil:
-		c.kubernetes = &a.Kubernetes.Kubernetes
-		c.serviceAccount = types.NamespacedName{Namespace: a.Kubernetes.ServiceAccountRef.Namespace, Name: a.Kubernetes.ServiceAccountRef.Name}
+		account := commonv1alpha1.SecretReference{LocalSecretReference: a.Kubernetes.ServiceAccountRef, Namespace: pc.Namespace}
+		c.auth.Kubernetes = &v1alpha1.KubernetesAuth{Kubernetes: a.Kubernetes.Kubernetes, ServiceAccountRef: account}
 	}
 	return c
 }
@@ -112,7 +102,7 @@ func (b *OpenBao) Connect(ctx context.Context, mg resource.ModernManaged) (*Open
 	c := OpenBaoConfigOf(o)
 	cl, err := b.Client(ctx, c)
 	if err != nil && meta.WasDeleted(mg) { // The Secret of the config may be deleted already.
-		if known, ok := b.pool.lastClient(c.Object.GetUID()); ok {
+		if known := b.pool.lastClient(o.GetUID()); known != nil {
 			return c, known, nil
 		}
 	}
@@ -144,23 +134,23 @@ func (b *OpenBao) config(ctx context.Context, c *OpenBaoConfig) (openbao.Config,
 		return openbao.Config{}, err
 	}
 	cfg := openbao.Config{Address: c.Server.Address, Namespace: ptr.Deref(c.Server.Namespace, ""), CABundle: []byte(ca)}
-	switch {
-	case c.token != nil:
-		cfg.Auth.Token, err = b.secrets.credential(ctx, c.token)
-	case c.appRole != nil:
-		login := map[string]string{"role_id": c.appRole.RoleID}
-		login["secret_id"], err = b.secrets.credential(ctx, c.secretID)
-		cfg.Auth = openbao.Auth{Mount: c.appRole.AuthPath, Login: func(context.Context) (map[string]string, error) { return login, nil }}
-	case c.kubernetes != nil:
-		cfg.Auth = openbao.Auth{Mount: c.kubernetes.AuthPath, Login: b.kubernetesLogin(c)}
+	switch a := c.auth; {
+	case a.Token != nil:
+		cfg.Auth.Token, err = b.secrets.credential(ctx, &a.Token.SecretRef)
+	case a.AppRole != nil:
+		login := map[string]string{"role_id": a.AppRole.RoleID}
+		login["secret_id"], err = b.secrets.credential(ctx, &a.AppRole.SecretRef)
+		cfg.Auth = openbao.Auth{Mount: a.AppRole.AuthPath, Login: func(context.Context) (map[string]string, error) { return login, nil }}
+	case a.Kubernetes != nil:
+		cfg.Auth = openbao.Auth{Mount: a.Kubernetes.AuthPath, Login: b.kubernetesLogin(a.Kubernetes)}
 	}
 	return cfg, err
 }
 
 // kubernetesLogin returns a function that requests a token for the ServiceAccount of the provider
 // config. The provider never sends its own token, because users choose the address.
-func (b *OpenBao) kubernetesLogin(c *OpenBaoConfig) func(context.Context) (map[string]string, error) {
-	audiences := c.kubernetes.Audiences
+func (b *OpenBao) kubernetesLogin(auth *v1alpha1.KubernetesAuth) func(context.Context) (map[string]string, error) {
+	audiences := auth.Audiences
 	if len(audiences) == 0 {
 		// Without an audience, the token would be valid for the API server, and OpenBao could use
 		// it there.
@@ -168,10 +158,10 @@ func (b *OpenBao) kubernetesLogin(c *OpenBaoConfig) func(context.Context) (map[s
 	}
 	return func(ctx context.Context) (map[string]string, error) {
 		tr := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{Audiences: audiences, ExpirationSeconds: ptr.To[int64](tokenSeconds)}}
-		sa := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: c.serviceAccount.Namespace, Name: c.serviceAccount.Name}}
+		sa := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: auth.ServiceAccountRef.Namespace, Name: auth.ServiceAccountRef.Name}}
 		if err := b.kube.SubResource("token").Create(ctx, sa, tr); err != nil {
-			return nil, fmt.Errorf("cannot request a token of ServiceAccount %q: %w", c.serviceAccount, err)
+			return nil, fmt.Errorf("cannot request a token of ServiceAccount %q: %w", client.ObjectKeyFromObject(sa), err)
 		}
-		return map[string]string{"role": c.kubernetes.Role, "jwt": tr.Status.Token}, nil
+		return map[string]string{"role": auth.Role, "jwt": tr.Status.Token}, nil
 	}
 }

@@ -15,33 +15,25 @@ const drainTime = 2 * time.Minute
 // that the config names changes. A closed client must still work, because a reconcile may use it
 // for longer than drainTime.
 type pool[C any] struct {
-	mu      sync.Mutex // Never held during a call of the API server.
-	entries map[types.UID]*entry[C]
-	close   func(C)
+	// entries has an *entry by the UID of its config. An entry is never removed, so that all callers
+	// lock the same one.
+	entries sync.Map
+	close   func(*C)
 }
 
-// entry is the client of one config. An entry is never removed, so that all callers lock the same
-// one.
+// An entry has the client of one config, or nil.
 type entry[C any] struct {
 	mu         sync.Mutex
-	hasClient  bool
+	client     *C
 	generation int64
 	version    string
-	client     C
 }
 
-func newPool[C any](closeFn func(C)) *pool[C] {
-	return &pool[C]{entries: map[types.UID]*entry[C]{}, close: closeFn}
-}
-
-func (p *pool[C]) entry(uid types.UID) *entry[C] {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	e, ok := p.entries[uid]
-	if !ok {
-		e = &entry[C]{}
-		p.entries[uid] = e
-	}
+// lock returns the locked entry of a config.
+func (p *pool[C]) lock(uid types.UID) *entry[C] {
+	stored, _ := p.entries.LoadOrStore(uid, &entry[C]{})
+	e := stored.(*entry[C])
+	e.mu.Lock()
 	return e
 }
 
@@ -49,49 +41,43 @@ func (p *pool[C]) entry(uid types.UID) *entry[C] {
 // same config wait for each other, so that many reconciles after a change create only one client.
 // The version is read after that wait, and a caller with an outdated config gets the current
 // client. So an older client never replaces a newer one.
-func (p *pool[C]) get(config metav1.Object, version func() (string, error), create func() (C, error)) (C, error) {
-	e := p.entry(config.GetUID())
-	e.mu.Lock()
+func (p *pool[C]) get(config metav1.Object, version func() (string, error), create func() (*C, error)) (*C, error) {
+	e := p.lock(config.GetUID())
 	defer e.mu.Unlock()
-	if e.hasClient && config.GetGeneration() < e.generation {
+	if e.client != nil && config.GetGeneration() < e.generation {
 		return e.client, nil
 	}
-	var none C
 	v, err := version()
 	if err != nil {
-		return none, err
+		return nil, err
 	}
-	if e.hasClient && e.version == v {
+	if e.client != nil && e.version == v {
 		return e.client, nil
 	}
 	c, err := create()
 	if err != nil {
-		return none, err
+		return nil, err
 	}
-	if old := e.client; e.hasClient {
+	if old := e.client; old != nil {
 		time.AfterFunc(drainTime, func() { p.close(old) })
 	}
-	e.hasClient, e.generation, e.version, e.client = true, config.GetGeneration(), v, c
+	e.client, e.generation, e.version = c, config.GetGeneration(), v
 	return c, nil
 }
 
-// lastClient returns the last client of a config, whatever its version.
-func (p *pool[C]) lastClient(uid types.UID) (C, bool) {
-	e := p.entry(uid)
-	e.mu.Lock()
+// lastClient returns the last client of a config, whatever its version, or nil.
+func (p *pool[C]) lastClient(uid types.UID) *C {
+	e := p.lock(uid)
 	defer e.mu.Unlock()
-	return e.client, e.hasClient
+	return e.client
 }
 
 // forget closes the client of a config that no longer exists.
 func (p *pool[C]) forget(uid types.UID) {
-	e := p.entry(uid)
-	e.mu.Lock()
+	e := p.lock(uid)
 	defer e.mu.Unlock()
-	if !e.hasClient {
-		return
+	if e.client != nil {
+		go p.close(e.client)
+		e.client = nil
 	}
-	go p.close(e.client)
-	var none C
-	e.hasClient, e.client = false, none
 }

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
@@ -25,11 +26,11 @@ func TestPool(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
 		closed := map[string]int{}
-		p := newPool(func(c string) {
+		p := &pool[string]{close: func(c *string) {
 			mu.Lock()
 			defer mu.Unlock()
-			closed[c]++
-		})
+			closed[*c]++
+		}}
 		steps := []struct {
 			reason     string
 			uid        types.UID
@@ -50,10 +51,10 @@ func TestPool(t *testing.T) {
 		for _, s := range steps {
 			config := &metav1.ObjectMeta{UID: s.uid, Generation: s.generation}
 			version := fmt.Sprint(s.generation, s.secret)
-			got, err := p.get(config, func() (string, error) { return version, nil }, func() (string, error) {
-				return fmt.Sprintf("%s%d%s", s.uid, s.generation, s.secret), s.fail
+			c, err := p.get(config, func() (string, error) { return version, nil }, func() (*string, error) {
+				return ptr.To(fmt.Sprintf("%s%d%s", s.uid, s.generation, s.secret)), s.fail
 			})
-			if (err == nil) != (s.want != "") || got != s.want {
+			if got := ptr.Deref(c, ""); (err == nil) != (s.want != "") || got != s.want {
 				t.Errorf("%s want %q, got %q and error %v", s.reason, s.want, got, err)
 			}
 		}
@@ -75,22 +76,23 @@ func TestPool(t *testing.T) {
 // TestPoolSlowAPIServer verifies that a config whose Secret is read slowly blocks no other config,
 // and that a Secret which changes meanwhile is noticed.
 func TestPoolSlowAPIServer(t *testing.T) {
-	p := newPool(func(string) {})
+	p := &pool[string]{}
 	var secret atomic.Value
 	secret.Store("old")
 	read := func() (string, error) { return secret.Load().(string), nil }
+	create := func() (*string, error) { return ptr.To(secret.Load().(string)), nil }
 	reading, answer, next := make(chan struct{}), make(chan struct{}), make(chan string)
 	config := &metav1.ObjectMeta{UID: "slow", Generation: 1}
 	go func() {
-		_, _ = p.get(config, read, func() (string, error) { close(reading); <-answer; return "old", nil })
+		_, _ = p.get(config, read, func() (*string, error) { close(reading); <-answer; return ptr.To("old"), nil })
 	}()
 	<-reading
 	go func() {
-		c, _ := p.get(config, read, read)
-		next <- c
+		c, _ := p.get(config, read, create)
+		next <- *c
 	}()
-	if c, err := p.get(&metav1.ObjectMeta{UID: "other"}, read, read); c != "old" || err != nil {
-		t.Errorf("another config: got %q and error %v", c, err)
+	if c, err := p.get(&metav1.ObjectMeta{UID: "other"}, read, create); err != nil || *c != "old" {
+		t.Errorf("another config: got %q and error %v", ptr.Deref(c, ""), err)
 	}
 	secret.Store("new")
 	close(answer)

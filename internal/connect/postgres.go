@@ -7,6 +7,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,14 +26,14 @@ type Postgres struct {
 	kube    client.Reader
 	secrets *Secrets
 	usage   resource.ModernTracker
-	pool    *pool[*postgresql.Instance]
+	pool    pool[postgresql.Instance]
 	// Adjust can change the configuration of new Instances. Tests use it to inject faults.
 	Adjust func(*postgresql.Config)
 }
 
 // NewPostgres returns a Postgres. The tracker can be nil.
 func NewPostgres(kube client.Reader, s *Secrets, t resource.ModernTracker) *Postgres {
-	return &Postgres{kube: kube, secrets: s, usage: t, pool: newPool((*postgresql.Instance).Close)}
+	return &Postgres{kube: kube, secrets: s, usage: t, pool: pool[postgresql.Instance]{close: (*postgresql.Instance).Close}}
 }
 
 // A PostgresConfig is a ProviderConfig or ClusterProviderConfig.
@@ -54,16 +55,13 @@ type PostgresConfig struct {
 
 	credentials types.NamespacedName
 	keys        v1alpha1.CredentialKeys
-	ca          *secretKey
+	ca          *commonv1alpha1.SecretKeySelector
 	clientCert  *types.NamespacedName
 }
 
 // VerifyInterval returns the interval of the provider config, or the default.
 func (c *PostgresConfig) VerifyInterval(def time.Duration) time.Duration {
-	if v := c.Server.VerifyInterval; v != nil {
-		return v.Duration
-	}
-	return def
+	return ptr.Deref(c.Server.VerifyInterval, metav1.Duration{Duration: def}).Duration
 }
 
 // Consumer returns the address for applications, given the CA bundle of the provider. By default it
@@ -84,7 +82,7 @@ func (c *PostgresConfig) Consumer(caBundle string) v1alpha1.ConsumerObservation 
 func (c *PostgresConfig) Secrets() []types.NamespacedName {
 	n := []types.NamespacedName{c.credentials}
 	if c.ca != nil {
-		n = append(n, c.ca.NamespacedName)
+		n = append(n, secretOf(c.ca))
 	}
 	if c.clientCert != nil {
 		n = append(n, *c.clientCert)
@@ -100,7 +98,7 @@ func PostgresConfigOf(o resource.ProviderConfig) *PostgresConfig {
 	case *v1alpha1.ProviderConfig:
 		c.Server, heartbeat = pc.Spec.ServerSpec, pc.Status.Heartbeat
 		c.credentials = types.NamespacedName{Namespace: pc.Namespace, Name: pc.Spec.Credentials.SecretRef.Name}
-		c.keys, c.ca = pc.Spec.Credentials.CredentialKeys, localKey(pc.Spec.CABundleRef, pc.Namespace)
+		c.keys, c.ca = pc.Spec.Credentials.CredentialKeys, inNamespace(pc.Namespace, pc.Spec.CABundleRef)
 		if r := pc.Spec.ClientCertificateRef; r != nil {
 			c.clientCert = &types.NamespacedName{Namespace: pc.Namespace, Name: r.Name}
 		}
@@ -108,7 +106,7 @@ func PostgresConfigOf(o resource.ProviderConfig) *PostgresConfig {
 		c.Server, heartbeat = pc.Spec.ServerSpec, pc.Status.Heartbeat
 		c.AllowedNamespaces, c.Limits = pc.Spec.AllowedNamespaces, pc.Spec.Limits
 		c.credentials = types.NamespacedName{Namespace: pc.Spec.Credentials.SecretRef.Namespace, Name: pc.Spec.Credentials.SecretRef.Name}
-		c.keys, c.ca = pc.Spec.Credentials.CredentialKeys, clusterKey(pc.Spec.CABundleRef)
+		c.keys, c.ca = pc.Spec.Credentials.CredentialKeys, pc.Spec.CABundleRef
 		if r := pc.Spec.ClientCertificateRef; r != nil {
 			c.clientCert = &types.NamespacedName{Namespace: r.Namespace, Name: r.Name}
 		}
@@ -135,7 +133,7 @@ func (p *Postgres) Connect(ctx context.Context, mg resource.ModernManaged) (*Pos
 	c := PostgresConfigOf(o)
 	i, err := p.Instance(ctx, c)
 	if err != nil && meta.WasDeleted(mg) { // The Secret of the config may be deleted already.
-		if known, ok := p.pool.lastClient(c.Object.GetUID()); ok {
+		if known := p.pool.lastClient(o.GetUID()); known != nil {
 			return c, known, nil
 		}
 	}

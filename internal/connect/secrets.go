@@ -115,8 +115,8 @@ func (s *Secrets) Object(ctx context.Context, n types.NamespacedName) (*corev1.S
 }
 
 // credential returns one value like Credentials.
-func (s *Secrets) credential(ctx context.Context, k *secretKey) (string, error) {
-	v, _, err := s.Credentials(ctx, k.NamespacedName, k.key)
+func (s *Secrets) credential(ctx context.Context, ref *commonv1alpha1.SecretKeySelector) (string, error) {
+	v, _, err := s.Credentials(ctx, secretOf(ref), ref.Key)
 	if err != nil {
 		return "", err
 	}
@@ -124,36 +124,27 @@ func (s *Secrets) credential(ctx context.Context, k *secretKey) (string, error) 
 }
 
 // caBundle returns the inline CA certificates of a provider config, or else those in its Secret.
-func (s *Secrets) caBundle(ctx context.Context, inline *string, ref *secretKey) (string, error) {
+func (s *Secrets) caBundle(ctx context.Context, inline *string, ref *commonv1alpha1.SecretKeySelector) (string, error) {
 	if inline != nil || ref == nil {
 		return ptr.Deref(inline, ""), nil
 	}
-	v, _, err := s.Read(ctx, ref.NamespacedName, ref.key)
+	v, _, err := s.Read(ctx, secretOf(ref), ref.Key)
 	if err != nil {
 		return "", err
 	}
 	return v[0], nil
 }
 
-// secretKey is a key of a Secret in a specific namespace.
-type secretKey struct {
-	types.NamespacedName
-
-	key string
+func secretOf(ref *commonv1alpha1.SecretKeySelector) types.NamespacedName {
+	return types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}
 }
 
-func localKey(s *commonv1alpha1.LocalSecretKeySelector, namespace string) *secretKey {
-	if s == nil {
+// inNamespace converts an optional reference of a ProviderConfig to that of a ClusterProviderConfig.
+func inNamespace(namespace string, ref *commonv1alpha1.LocalSecretKeySelector) *commonv1alpha1.SecretKeySelector {
+	if ref == nil {
 		return nil
 	}
-	return &secretKey{NamespacedName: types.NamespacedName{Namespace: namespace, Name: s.Name}, key: s.Key}
-}
-
-func clusterKey(s *commonv1alpha1.SecretKeySelector) *secretKey {
-	if s == nil {
-		return nil
-	}
-	return localKey(&s.LocalSecretKeySelector, s.Namespace)
+	return &commonv1alpha1.SecretKeySelector{LocalSecretKeySelector: *ref, Namespace: namespace}
 }
 
 // ConfigVersion returns a string that changes with the spec of a provider config and with its
