@@ -7,18 +7,19 @@ package usage
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"sync"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"golang.org/x/sync/singleflight"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
@@ -57,17 +58,17 @@ type Meter struct {
 	interval     time.Duration
 	log          logging.Logger
 	connect      func(context.Context, *v1alpha1.PGDatabase) (server, error)
+	// running allows one measurement of each provider config at a time.
+	running singleflight.Group
 
-	mu   sync.Mutex
-	last map[types.UID]measurement
-	// busy has the provider configs that are being measured.
-	busy map[string]bool
+	mu   sync.Mutex // For the map and its values.
+	last map[types.UID]*measurement
 }
 
 type measurement struct {
 	Usage
 
-	// outdated is true if the server did not respond in the last round.
+	// outdated is true if the last round had no result: the server did not respond, or the database is lost.
 	outdated bool
 	// sizeDue is when the size can be measured again.
 	sizeDue time.Time
@@ -77,7 +78,7 @@ type measurement struct {
 func New(mgr ctrl.Manager, o setup.Options) *Meter {
 	return &Meter{
 		kube: mgr.GetClient(), controlPlane: o.ControlPlane, interval: o.UsageInterval,
-		log: o.Logger.WithValues("controller", "usage"), last: map[types.UID]measurement{}, busy: map[string]bool{},
+		log: o.Logger.WithValues("controller", "usage"), last: map[types.UID]*measurement{},
 		connect: func(ctx context.Context, mg *v1alpha1.PGDatabase) (server, error) {
 			_, instance, err := o.Postgres.Connect(ctx, mg)
 			return instance, err
@@ -90,39 +91,32 @@ func (m *Meter) Setup(mgr ctrl.Manager, o setup.Options) error {
 	if m.interval <= 0 {
 		return nil
 	}
-	if err := mgr.Add(m); err != nil {
-		return fmt.Errorf("cannot start measuring the usage of databases: %w", err)
+	if o.DatabaseMetrics {
+		metrics.Registry.MustRegister(m)
 	}
-	if !o.DatabaseMetrics {
+	// Only the leader measures. A round does not wait for the previous one, which can have a slow server.
+	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		wait.UntilWithContext(ctx, func(ctx context.Context) { go m.measure(ctx) }, m.interval)
 		return nil
-	}
-	if err := metrics.Registry.Register(m); err != nil {
-		return fmt.Errorf("cannot register metrics of databases: %w", err)
-	}
-	return nil
-}
-
-// Start implements manager.Runnable. Only the leader measures.
-func (m *Meter) Start(ctx context.Context) error {
-	wait.UntilWithContext(ctx, func(ctx context.Context) { m.measure(ctx) }, m.interval)
-	return nil
+	}))
 }
 
 // Of returns the measurement of a PGDatabase. It returns false if there is none in the last round.
 func (m *Meter) Of(uid types.UID) (Usage, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	u, ok := m.last[uid]
-	return u.Usage, ok && !u.outdated
+	if u := m.last[uid]; u != nil && !u.outdated {
+		return u.Usage, true
+	}
+	return Usage{}, false
 }
 
-// measure starts to measure all databases, and forgets those without a PGDatabase. A slow server does
-// not delay the others. Only tests wait for the result.
-func (m *Meter) measure(ctx context.Context) *sync.WaitGroup {
-	running, l := &sync.WaitGroup{}, &v1alpha1.PGDatabaseList{}
+// measure runs one round: it measures all servers in parallel, and forgets databases without a PGDatabase.
+func (m *Meter) measure(ctx context.Context) {
+	l := &v1alpha1.PGDatabaseList{}
 	if err := m.kube.List(ctx, l); err != nil {
 		m.log.Info("Cannot list PGDatabases", "error", err)
-		return running
+		return
 	}
 	exists, configs := map[types.UID]bool{}, map[string][]*v1alpha1.PGDatabase{}
 	for i := range l.Items {
@@ -133,94 +127,77 @@ func (m *Meter) measure(ctx context.Context) *sync.WaitGroup {
 		}
 	}
 	m.mu.Lock()
-	defer m.mu.Unlock()
-	maps.DeleteFunc(m.last, func(uid types.UID, _ measurement) bool { return !exists[uid] })
+	maps.DeleteFunc(m.last, func(uid types.UID, _ *measurement) bool { return !exists[uid] })
+	m.mu.Unlock()
+
+	var servers sync.WaitGroup
 	for config, databases := range configs {
-		if m.busy[config] {
-			continue
-		}
-		m.busy[config] = true
-		running.Go(func() {
-			err := m.measureServer(ctx, databases)
-			if err != nil {
+		servers.Go(func() {
+			if _, err, _ := m.running.Do(config, func() (any, error) { return nil, m.measureServer(ctx, databases) }); err != nil {
 				m.log.Debug("Cannot measure databases", "error", err) // The provider config has a condition for this.
-			}
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			delete(m.busy, config)
-			for _, db := range databases {
-				if u, ok := m.last[db.GetUID()]; ok && err != nil {
-					u.outdated = true
-					m.last[db.GetUID()] = u
-				}
 			}
 		})
 	}
-	return running
+	servers.Wait()
 }
 
 // measureServer counts the connections of all databases of a provider config, and measures the sizes that are due.
 func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatabase) error {
 	counting, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
+	var counted []postgresql.DatabaseUsage
 	instance, err := m.connect(counting, databases[0])
+	if err == nil {
+		counted, err = instance.Usage(counting, m.controlPlane)
+	}
 	if err != nil {
+		m.storeConnections(databases, nil) // All measurements are outdated.
 		return err
 	}
-	used, err := instance.Usage(counting, m.controlPlane)
-	if err != nil {
-		return err
-	}
-	byHolder := map[types.UID]postgresql.DatabaseUsage{}
-	for _, u := range used {
-		byHolder[types.UID(u.Holder)] = u
-	}
-	started, due := time.Now(), map[types.UID]string{}
-	m.mu.Lock()
-	for _, db := range databases {
-		u, ok := byHolder[db.GetUID()]
-		if !ok {
-			delete(m.last, db.GetUID()) // It was not created yet, or was lost.
-			continue
-		}
-		entry := m.last[db.GetUID()]
-		entry.outdated = false
-		entry.Connections, entry.ConnectionLimit = u.Connections, max(u.ConnectionLimit, 0)
-		m.last[db.GetUID()] = entry
-		if !started.Before(entry.sizeDue) {
-			due[db.GetUID()] = u.Database
-		}
-	}
-	m.mu.Unlock()
-
-	for uid, database := range due {
+	started := time.Now()
+	for database, entry := range m.storeConnections(databases, counted) {
 		if time.Since(started) > m.interval {
-			return nil // The next round continues.
+			break // The next round continues.
 		}
-		m.measureSize(ctx, instance, uid, database)
+		m.measureSize(ctx, instance, database, entry)
 	}
 	return nil
 }
 
-func (m *Meter) measureSize(ctx context.Context, instance server, uid types.UID, database string) {
+// storeConnections updates the measurements of the databases. It returns those whose size is due, by
+// the name of the database.
+func (m *Meter) storeConnections(databases []*v1alpha1.PGDatabase, counted []postgresql.DatabaseUsage) map[string]*measurement {
+	byHolder, due := map[types.UID]postgresql.DatabaseUsage{}, map[string]*measurement{}
+	for _, u := range counted {
+		byHolder[types.UID(u.Holder)] = u
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, db := range databases {
+		u, found := byHolder[db.UID]
+		entry := cmp.Or(m.last[db.UID], &measurement{})
+		entry.Connections, entry.ConnectionLimit, entry.outdated = u.Connections, max(u.ConnectionLimit, 0), !found
+		m.last[db.UID] = entry
+		if found && !time.Now().Before(entry.sizeDue) {
+			due[u.Database] = entry
+		}
+	}
+	return due
+}
+
+func (m *Meter) measureSize(ctx context.Context, instance server, database string, entry *measurement) {
 	ctx, cancel := context.WithTimeout(ctx, sizeTimeout)
 	defer cancel()
 	started := time.Now()
 	size, err := instance.Size(ctx, database)
-	if err != nil {
-		m.log.Debug("Cannot measure the size of a database", "database", database, "error", err)
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	entry, ok := m.last[uid]
-	if !ok {
+	entry.sizeDue = time.Now().Add(max(sizeRounds*m.interval, idleFactor*time.Since(started)))
+	if err != nil {
+		m.log.Debug("Cannot measure the size of a database", "database", database, "error", err)
 		return
 	}
-	entry.sizeDue = time.Now().Add(max(sizeRounds*m.interval, idleFactor*time.Since(started)))
-	if err == nil {
-		entry.Size = size
-	}
-	m.last[uid] = entry
+	entry.Size = size
 }
 
 const (

@@ -91,7 +91,7 @@ func TestMeter(t *testing.T) {
 		{Database: "another", Holder: "a PGDatabase of another provider config", Connections: 1, ConnectionLimit: -1},
 	}}
 	m := &Meter{
-		kube: kube, interval: time.Hour, log: logging.NewNopLogger(), last: map[types.UID]measurement{}, busy: map[string]bool{},
+		kube: kube, interval: time.Hour, log: logging.NewNopLogger(), last: map[types.UID]*measurement{},
 		connect: func(context.Context, *v1alpha1.PGDatabase) (server, error) { return s, nil },
 	}
 	check := func(what string, want map[string]float64, measured map[string]int) {
@@ -105,7 +105,7 @@ func TestMeter(t *testing.T) {
 	}
 	check("before the first round", map[string]float64{}, map[string]int{})
 
-	m.measure(t.Context()).Wait()
+	m.measure(t.Context())
 	once := map[string]int{"shop_orders": 1, "legacy": 1}
 	legacy := map[string]float64{"terdut_database_connections shop/PGDatabase/legacy": 1, "terdut_database_size_bytes shop/PGDatabase/legacy": 8 * mebibyte}
 	both := func(connections float64) map[string]float64 {
@@ -119,21 +119,21 @@ func TestMeter(t *testing.T) {
 	check("first round", both(3), once)
 
 	s.usage[0].Connections = 4
-	m.measure(t.Context()).Wait()
+	m.measure(t.Context())
 	check("second round, which only counts connections", both(4), once)
 
 	s.usageErr = errors.New("unreachable")
-	m.measure(t.Context()).Wait()
+	m.measure(t.Context())
 	check("unreachable server", map[string]float64{}, once)
 	s.usageErr = nil
-	m.measure(t.Context()).Wait()
+	m.measure(t.Context())
 	check("reachable again", both(4), once)
 
 	if err := kube.Delete(t.Context(), orders, client.GracePeriodSeconds(0)); err != nil {
 		t.Fatal(err)
 	}
 	check("deleted PGDatabase, before the next round", legacy, once)
-	m.measure(t.Context()).Wait()
+	m.measure(t.Context())
 	if _, ok := m.Of(orders.UID); ok {
 		t.Error("the measurement of a deleted PGDatabase is kept")
 	}
@@ -170,7 +170,7 @@ func TestReport(t *testing.T) {
 			if diff := cmp.Diff(tc.current, m.Report(db)); diff != "" {
 				t.Errorf("without a measurement: -want, +got:\n%s", diff)
 			}
-			m.last = map[types.UID]measurement{db.UID: {Usage: tc.usage}}
+			m.last = map[types.UID]*measurement{db.UID: {Usage: tc.usage}}
 			if diff := cmp.Diff(tc.want, m.Report(db)); diff != "" {
 				t.Errorf("Report(...): -want, +got:\n%s", diff)
 			}
