@@ -177,8 +177,10 @@ func verifyChainOnly(t *tls.Config) {
 		for _, cert := range cs.PeerCertificates[1:] {
 			o.Intermediates.AddCert(cert)
 		}
-		_, err := cs.PeerCertificates[0].Verify(o)
-		return err
+		if _, err := cs.PeerCertificates[0].Verify(o); err != nil {
+			return &tls.CertificateVerificationError{Err: err} // Like the standard verification.
+		}
+		return nil
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -18,8 +17,6 @@ import (
 
 // maxMessageBytes is the length at which messages of the server are cut.
 const maxMessageBytes = 512
-
-const untrustedCertificate = "the server's certificate is not trusted: "
 
 // groupHint explains a lockout. The management role is a member of each tenant's role, and so of its groups.
 const groupHint = ". If a tenant's role has joined a group that cannot use passwords, such as rds_iam, revoke that membership: see kubectl terdut doctor"
@@ -194,21 +191,13 @@ var loginHints = map[string]string{
 // the standard library about certificates, addresses and sockets.
 func classify(err error) (message string, class error) {
 	var (
-		unknown  x509.UnknownAuthorityError
-		hostname x509.HostnameError
-		invalid  x509.CertificateInvalidError
-		op       *net.OpError
+		certificate *tls.CertificateVerificationError
+		op          *net.OpError
 	)
 	text := err.Error()
 	switch {
-	case errors.As(err, &unknown):
-		return untrustedCertificate + firstLine(unknown.Error()), ErrUntrusted
-	case errors.As(err, &hostname):
-		return untrustedCertificate + firstLine(hostname.Error()), ErrUntrusted
-	case errors.As(err, &invalid):
-		return untrustedCertificate + firstLine(invalid.Error()), ErrUntrusted
-	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return untrustedCertificate + "it cannot be verified", ErrUntrusted
+	case errors.As(err, &certificate):
+		return "the server's certificate is not trusted: " + firstLine(certificate.Err.Error()), ErrUntrusted
 	case errors.As(err, new(tls.AlertError)), errors.As(err, new(tls.RecordHeaderError)):
 		return "TLS failed", ErrUntrusted
 	case strings.Contains(text, "refused TLS connection"):
