@@ -32,9 +32,7 @@ import (
 
 // SetupConfigs starts the controllers of both kinds of provider config.
 func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
-	if err := metrics.Registry.Register(retainedMetric(mgr.GetClient())); err != nil {
-		return fmt.Errorf("cannot register metrics of retained databases: %w", err)
-	}
+	metrics.Registry.MustRegister(retainedMetric(mgr.GetClient()))
 	return setup.ProviderConfigs(mgr, o, ConfigGroup(mgr.GetClient(), mgr.GetAPIReader(), o))
 }
 

@@ -12,7 +12,6 @@ package pgdatabase
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
@@ -38,11 +37,9 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	if err := meter.Setup(mgr, o); err != nil {
 		return err
 	}
-	lost := setup.LostData(mgr.GetClient(), v1alpha1.PGDatabaseKind, &v1alpha1.PGDatabaseList{}, v1alpha1.ReasonDataLost)
-	overdue := role.OverdueMetric(mgr.GetClient(), v1alpha1.PGDatabaseKind, &v1alpha1.PGDatabaseList{})
-	if err := errors.Join(metrics.Registry.Register(lost), metrics.Registry.Register(overdue)); err != nil {
-		return fmt.Errorf("cannot register metrics of PGDatabases: %w", err)
-	}
+	metrics.Registry.MustRegister(
+		setup.LostData(mgr.GetClient(), v1alpha1.PGDatabaseKind, &v1alpha1.PGDatabaseList{}, v1alpha1.ReasonDataLost),
+		role.OverdueMetric(mgr.GetClient(), v1alpha1.PGDatabaseKind, &v1alpha1.PGDatabaseList{}))
 	c := &connector{role.NewConnector(mgr, o, v1alpha1.PGDatabaseGroupVersionKind), meter}
 	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGDatabase{}, &v1alpha1.PGDatabaseList{}))
 }

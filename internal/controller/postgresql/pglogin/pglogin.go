@@ -30,9 +30,7 @@ import (
 // Setup starts the controller of PGLogins.
 func Setup(mgr ctrl.Manager, o setup.Options) error {
 	c, list := &connector{role.NewConnector(mgr, o, v1alpha1.PGLoginGroupVersionKind)}, &v1alpha1.PGLoginList{}
-	if err := metrics.Registry.Register(role.OverdueMetric(c.Kube, v1alpha1.PGLoginKind, list)); err != nil {
-		return fmt.Errorf("cannot register metrics of PGLogins: %w", err)
-	}
+	metrics.Registry.MustRegister(role.OverdueMetric(c.Kube, v1alpha1.PGLoginKind, list))
 	return setup.Managed(mgr, o, kindOf(c), c.Watches(&v1alpha1.PGLogin{}, list), func(b *builder.Builder) {
 		logins := handler.EnqueueRequestsFromMapFunc(setup.Referrers(c.Kube, list, index.PGLoginByDatabase))
 		b.Watches(&v1alpha1.PGDatabase{}, logins, builder.WithPredicates(predicate.Funcs{UpdateFunc: databaseChanged}))
