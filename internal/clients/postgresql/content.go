@@ -15,6 +15,7 @@ import (
 
 // This file reads (Inspect) and changes (EnsureContent) the schemas and extensions inside a database.
 // Its owner, the tenant, is not trusted: the management role must never run a function of the tenant.
+// After these two functions come their steps for schemas, and then those for extensions.
 
 // A ContentSpec has the schemas and extensions that a database must contain.
 type ContentSpec struct {
@@ -37,10 +38,6 @@ type ContentResult struct {
 	// Extensions has a result for each extension, or one result if all fail for the same reason.
 	Extensions []ExtensionResult
 }
-
-// errPublicDenied means that public is the default schema, and the owner cannot create tables in it.
-// On some hosted servers, it belongs to a role of the vendor.
-var errPublicDenied = errors.New("the owner has no privileges on schema public")
 
 // An ExtensionSpec is the desired state of an extension.
 type ExtensionSpec struct {
@@ -83,7 +80,7 @@ func (i *Instance) Inspect(ctx context.Context, user Credential, n Names, spec C
 		if err != nil {
 			return err
 		}
-		c.Extensions, err = s.installed(ctx)
+		c.Extensions, err = s.installedExtensions(ctx)
 		return err
 	}
 	if user.Password != "" { // The session of the user also proves the password.
@@ -106,6 +103,62 @@ func (i *Instance) Inspect(ctx context.Context, user Credential, n Names, spec C
 	return c, err
 }
 
+// EnsureContent logs in as the owner role or as its second login, which proves the password. In the
+// same session, it creates the schemas, and then creates, updates and moves extensions in the given
+// order. It never drops anything.
+//
+// The returned error is about the login. If an extension fails, the others are still tried.
+//
+// The scripts of extensions can call functions that the tenant created. So they run with the
+// privileges of the owner role. SET ROLE from a role with more privileges is not safe, because such a
+// function can call RESET ROLE. An administrator must install extensions that the owner cannot
+// install.
+func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password string, spec ContentSpec) (out ContentResult, err error) {
+	f, err := i.factsForChange(ctx, r)
+	if err != nil {
+		return out, err
+	}
+	if err := f.checkOwned(r, KindDatabase, KindRole); err != nil {
+		return out, err
+	}
+	owner := r.Role
+	if f.Database != nil {
+		owner = f.Database.Owner
+	}
+
+	var firstLogin time.Time // asUser can retry. All attempts share one deadline.
+	sessionErr := i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) (err error) {
+		firstLogin = cmp.Or(firstLogin, time.Now())
+		// A function of the tenant can catch the statement timeout. So the client has a deadline, too.
+		ctx, cancel := context.WithDeadline(ctx, firstLogin.Add(extensionsTimeout))
+		defer cancel()
+		if out.SchemaErr = s.setRole(ctx, owner); out.SchemaErr != nil {
+			return out.SchemaErr
+		}
+		out.SchemaErr = s.ensureSchemas(ctx, spec.Schemas)
+		if len(spec.Extensions) == 0 {
+			return nil
+		}
+		out.Extensions, err = s.ensureExtensions(ctx, spec.Extensions)
+		return err
+	})
+	atLimit := errors.Is(sessionErr, ErrLoginAtLimit) // The server checks the password before the limit.
+	if passwordProven := !firstLogin.IsZero() || atLimit; !passwordProven {
+		return out, sessionErr
+	}
+	// Any other error goes into the results of the content that it prevented.
+	if sessionErr != nil && len(spec.Extensions) > 0 {
+		out.Extensions = []ExtensionResult{{Err: sessionErr}}
+	}
+	if atLimit && len(spec.Schemas) > 0 {
+		out.SchemaErr = sessionErr
+	}
+	if errors.Is(out.SchemaErr, errPublicDenied) {
+		out.SchemaErr = i.grantPublic(ctx, r.Database, owner, f.Imported())
+	}
+	return out, nil
+}
+
 func (s *session) missingSchemas(ctx context.Context, schemas []string) ([]string, error) {
 	if len(schemas) == 0 {
 		return nil, nil
@@ -116,6 +169,10 @@ func (s *session) missingSchemas(ctx context.Context, schemas []string) ([]strin
 // defaultSchemaSQL runs with the search path of the tenant, so all its names are qualified.
 const defaultSchemaSQL = `SELECT pg_catalog.current_setting('search_path'), coalesce(s, ''), pg_catalog.has_schema_privilege(s, 'CREATE') IS TRUE,
 	pg_catalog.to_regnamespace('public') IS NOT NULL FROM pg_catalog.current_schema() s`
+
+// errPublicDenied means that public is the default schema, and the owner cannot create tables in it.
+// On some hosted servers, it belongs to a role of the vendor.
+var errPublicDenied = errors.New("the owner has no privileges on schema public")
 
 // checkDefaultSchema returns an error if the session of an owner could not create a table with the
 // search path of applications.
@@ -178,7 +235,7 @@ func (i *Instance) grantPublic(ctx context.Context, database, owner string, impo
 	})
 }
 
-func (s *session) installed(ctx context.Context) (map[string]Extension, error) {
+func (s *session) installedExtensions(ctx context.Context) (map[string]Extension, error) {
 	list, err := collect(ctx, s, "extensions", `SELECT e.extname, e.extversion, n.nspname, e.extrelocatable
 		FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace`, nil, pgx.RowToStructByPos[Extension])
 	out := map[string]Extension{}
@@ -214,69 +271,13 @@ func (i *Instance) AvailableExtensions(ctx context.Context, specs []ExtensionSpe
 	})
 }
 
-// EnsureContent logs in as the owner role or as its second login, which proves the password. In the
-// same session, it creates the schemas, and then creates, updates and moves extensions in the given
-// order. It never drops anything.
-//
-// The returned error is about the login. If an extension fails, the others are still tried.
-//
-// The scripts of extensions can call functions that the tenant created. So they run with the
-// privileges of the owner role. SET ROLE from a role with more privileges is not safe, because such a
-// function can call RESET ROLE. An administrator must install extensions that the owner cannot
-// install.
-func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password string, spec ContentSpec) (out ContentResult, err error) {
-	f, err := i.factsForChange(ctx, r)
-	if err != nil {
-		return out, err
-	}
-	if err := f.checkOwned(r, KindDatabase, KindRole); err != nil {
-		return out, err
-	}
-	owner := r.Role
-	if f.Database != nil {
-		owner = f.Database.Owner
-	}
-
-	var firstLogin time.Time // asUser can retry. All attempts share one deadline.
-	sessionErr := i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) (err error) {
-		firstLogin = cmp.Or(firstLogin, time.Now())
-		// A function of the tenant can catch the statement timeout. So the client has a deadline, too.
-		ctx, cancel := context.WithDeadline(ctx, firstLogin.Add(extensionsTimeout))
-		defer cancel()
-		if out.SchemaErr = s.setRole(ctx, owner); out.SchemaErr != nil {
-			return out.SchemaErr
-		}
-		out.SchemaErr = s.ensureSchemas(ctx, spec.Schemas)
-		if len(spec.Extensions) == 0 {
-			return nil
-		}
-		out.Extensions, err = s.ensureExtensions(ctx, spec.Extensions)
-		return err
-	})
-	atLimit := errors.Is(sessionErr, ErrLoginAtLimit) // The server checks the password before the limit.
-	if loggedIn := !firstLogin.IsZero(); !loggedIn && !atLimit {
-		return out, sessionErr
-	}
-	// The password is proven, so sessionErr goes into the results of the content that it prevented.
-	if sessionErr != nil && len(spec.Extensions) > 0 {
-		out.Extensions = []ExtensionResult{{Err: sessionErr}}
-	}
-	if atLimit && len(spec.Schemas) > 0 {
-		out.SchemaErr = sessionErr
-	}
-	if errors.Is(out.SchemaErr, errPublicDenied) {
-		out.SchemaErr = i.grantPublic(ctx, r.Database, owner, f.Imported())
-	}
-	return out, nil
-}
-
 // ensureExtensions returns the result of each extension, or an error if the remaining extensions must
 // wait for the next reconcile.
 //
 // Functions of the tenant can change what the session reads after the script of an extension. That
 // only affects what the tenant sees, until another session verifies the extensions.
 func (s *session) ensureExtensions(ctx context.Context, specs []ExtensionSpec) ([]ExtensionResult, error) {
-	installed, err := s.installed(ctx)
+	installed, err := s.installedExtensions(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -287,7 +288,7 @@ func (s *session) ensureExtensions(ctx context.Context, specs []ExtensionSpec) (
 			return nil, out[n].Err
 		}
 	}
-	if installed, err = s.installed(ctx); err != nil {
+	if installed, err = s.installedExtensions(ctx); err != nil {
 		return nil, err
 	}
 	for n, x := range specs {

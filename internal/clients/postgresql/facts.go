@@ -13,8 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// This file reads the Facts of a database and its roles from the system catalogs and the registry, the
-// table in which the provider records their owners. Its last functions compare them with a spec.
+// This file has the Facts of a database and its roles: their types, what follows from them, and at the
+// end how Observe reads them. They come from the system catalogs and from the registry, the table in
+// which the provider records owners.
 
 // MaxNameBytes is the maximum length of a name in bytes. PostgreSQL truncates longer names without
 // an error.
@@ -148,148 +149,6 @@ type Facts struct {
 	protectedRole, systemDatabase bool // No owner can adopt these.
 }
 
-// Observe reads the facts with two statements and does not write.
-func (i *Instance) Observe(ctx context.Context, n Names) (f *Facts, err error) {
-	if err := n.validate(); err != nil {
-		return nil, err
-	}
-	err = i.read(ctx, func(s *session) error {
-		f, err = s.facts(ctx, n, noLock)
-		return err
-	})
-	return f, err
-}
-
-// DatabasesOf returns the sorted names of the databases registered for a holder, the UID of a PGDatabase.
-func (i *Instance) DatabasesOf(ctx context.Context, controlPlane, holder string) ([]string, error) {
-	return queryRegistry(ctx, i, pgx.RowTo[string],
-		"SELECT name FROM "+registryTable+" WHERE kind = 'database' AND control_plane = $1 AND holder = $2 ORDER BY name", controlPlane, holder)
-}
-
-// settingValueSQL is the value of the entry c of pg_db_role_setting. Any login can store it in the
-// encoding of its own database, so functions that count characters, such as substr, could fail.
-const settingValueSQL = "array_to_string((string_to_array(c, '='))[2:], '=')"
-
-// settingIsUTF8SQL is true if the entry c is valid UTF-8. PostgreSQL has no function that checks this
-// without an error, so it matches the bytes with the sequences of RFC 3629.
-const settingIsUTF8SQL = `encode(replace(c, E'\\', '/')::bytea, 'hex') ~
-	'^([0-7].|(c[^01]|d.|e0[ab].|ed[89].|(e[^0d]|f0[9ab].|f[1-3][89ab].|f48.)[89ab].)[89ab].)*$'`
-
-// settingsSQL selects the settings of roles that the provider can copy to another role. It cannot
-// copy those that need a superuser, or that are not UTF-8.
-const settingsSQL = `SELECT s.setrole, s.setdatabase, split_part(c, '=', 1) AS name, ` + settingValueSQL + ` AS value
-	FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
-	WHERE split_part(c, '=', 1) NOT IN ('role', 'local_preload_libraries') AND octet_length(c) < 1000 AND ` + settingIsUTF8SQL + `
-		AND (coalesce((SELECT p.context = 'user' FROM pg_settings p WHERE p.name = split_part(c, '=', 1)), false)
-			OR has_parameter_privilege(split_part(c, '=', 1), 'SET'))`
-
-// factsSQL has a row for each role r of $1: the owner role o, and the second login. The database d is $2.
-// $3 is the privilege that allows SET ROLE. It limits the expiry of passwords to dates that a status can have.
-const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS is_manager,
-	coalesce(pg_has_role(r.oid, 'USAGE')
-		AND pg_has_role(r.oid, CASE $3::text WHEN 'SET' THEN 'SET' ELSE 'MEMBER WITH ADMIN OPTION' END), false) AS manager_is_member,
-	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
-		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false) AS few_connections,
-	coalesce(d.oid, 0), coalesce(pg_get_userbyid(d.datdba), ''), coalesce(d.datdba, 0), coalesce(pg_encoding_to_char(d.encoding), ''),
-	coalesce(d.datcollate, ''), coalesce(d.datconnlimit, 0), coalesce(d.datallowconn, false), coalesce(d.datistemplate, false),
-	ARRAY(SELECT a.privilege_type FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a
-		WHERE a.grantee = 0 AND a.privilege_type IN ('CONNECT', 'TEMPORARY') ORDER BY 1) AS public_privileges,
-	coalesce(r.oid, 0), coalesce(r.rolcanlogin, false), coalesce(r.rolinherit, false), coalesce(r.rolconnlimit, 0),
-	CASE WHEN r.rolvaliduntil < '9999-01-01' THEN greatest(r.rolvaliduntil, 'epoch') END AS valid_until,
-	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
-		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
-		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL) AS privileges,
-	coalesce(r.oid = o.oid OR (pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3) -- r is o, or a member of o.
-		-- Its sessions switch to o, or to the owner of the database if o is a login with the access Owner.
-		AND ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
-			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%') =
-				ARRAY['role=' || CASE WHEN pg_has_role(o.oid, d.datdba, 'MEMBER') THEN pg_get_userbyid(d.datdba) ELSE o.rolname END]
-		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid) -- No setting is only on r or o.
-			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2)), false) AS sessions_act_as_owner,
-	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false) AS member_of_owner,
-	EXISTS (SELECT FROM pg_auth_members m JOIN pg_roles x ON x.oid = m.member WHERE m.roleid = r.oid AND NOT x.rolcreaterole) AS has_members,
-	coalesce(has_database_privilege(r.oid, d.oid, 'CONNECT'), false) AS can_connect,
-	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END AS sessions_remain
-	FROM unnest($1::text[]) WITH ORDINALITY wanted (role, n) LEFT JOIN pg_roles r ON r.rolname = wanted.role::name
-	LEFT JOIN pg_roles o ON o.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2
-	CROSS JOIN LATERAL (SELECT count(*) FILTER (WHERE usesysid = r.oid) AS role, count(*) FILTER (WHERE datid = d.oid AND usesysid IS NOT NULL) AS database
-		FROM pg_stat_activity WHERE r.rolconnlimit > 0 OR d.datconnlimit > 0) used
-	ORDER BY wanted.n`
-
-// registrySQL selects RegistryRows. Its last column is Abandoned.
-const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, access,
-	deletion_policy, credential_version, credential_kv_version, credential_time, superseded_time, leaked_at, imported, created_at,
-	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
-		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
-			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
-	FROM ` + registryTable + ` o
-	WHERE kind = 'role' AND name = ANY($1) OR kind = 'database' AND name = $2
-	ORDER BY kind, name`
-
-// Values for the argument lock of facts.
-const lockRows, noLock = true, false
-
-// facts reads the registry and then the system catalogs. If lock is true, it locks the registry rows
-// until the end of the transaction, and the registry must exist.
-func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error) {
-	rows, err := s.registryRows(ctx, n, lock)
-	if err != nil && (lock || !errors.Is(err, errNoRegistry)) {
-		return nil, err
-	}
-	system := slices.Contains([]string{"postgres", "template0", "template1", s.i.cfg.Database, s.i.cfg.RegistryDatabase}, n.Database)
-	all, err := collect(ctx, s, n.Database, factsSQL, []any{n.Roles(), n.Database, s.setOption()}, func(row pgx.CollectableRow) (*Facts, error) {
-		f := &Facts{Server: s.server(), names: Names{Database: n.Database}, systemDatabase: system}
-		r, d, isManager := RoleFacts{}, DatabaseFacts{}, false
-		err := row.Scan(&f.Time, &f.names.Role, &isManager, &f.ManagerIsMember, &f.FewConnections,
-			&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections, &d.Template, &d.PublicPrivileges,
-			&r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
-			&r.SessionsActAsOwner, &r.MemberOfOwner, &r.HasMembers, &r.CanConnect, &r.SessionsRemain)
-		ownsDatabase := d.OID != 0 && d.OwnerOID == r.OID
-		actsAsOwner := f.names.Role == n.Second && r.SessionsActAsOwner
-		unrelated := !ownsDatabase && !actsAsOwner // Adopting such a role would hand over the login of another application.
-		f.protectedRole = isManager || len(r.Privileges) > 0 || unrelated
-		for _, registered := range rows {
-			if registered.Kind == KindDatabase {
-				f.DatabaseRow = registered
-			} else if registered.Name == f.names.Role {
-				f.RoleRow = registered
-			}
-		}
-		if r.OID != 0 {
-			f.Role = &r
-		}
-		if d.OID != 0 {
-			f.Database = &d
-		}
-		return f, err
-	})
-	if err != nil || len(all) != len(n.Roles()) {
-		return nil, cmp.Or(err, errorf(ErrUntrusted, "cannot read facts of %q: the answer of the server is invalid", n.Database))
-	}
-	f := all[0]
-	if n.Second != "" {
-		f.Second = all[1]
-		f.FewConnections = f.FewConnections || f.Second.FewConnections
-	}
-	return f, nil
-}
-
-func (s *session) registryRows(ctx context.Context, n Names, lock bool) ([]*RegistryRow, error) {
-	if s.database != s.i.cfg.RegistryDatabase {
-		return nil, errNoRegistry
-	}
-	sql := registrySQL
-	if lock {
-		sql += " FOR UPDATE"
-	}
-	return collect(ctx, s, n.Database, sql, []any{n.Roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
-		r := &RegistryRow{}
-		return r, row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
-			&r.Owner.Name, &r.Owner.Holder, &r.Access, &r.DeletionPolicy, &r.CredentialVersion, &r.KVVersion, &r.CredentialTime,
-			&r.SupersededTime, &r.LeakedAt, &r.Imported, &r.CreatedAt, &r.Abandoned)
-	})
-}
-
 // Retained reports whether the previous owner of the database or of a role retained it.
 func (f *Facts) Retained() bool {
 	return slices.ContainsFunc(f.rows(), func(r *RegistryRow) bool { return r.State == StateRetained })
@@ -380,4 +239,137 @@ func (f *RoleFacts) changes(spec RoleSpec) (names, clauses []string) {
 	add(!f.Inherit, "inherit", "INHERIT")
 	add(!f.Login && mayExtend, "login", "LOGIN")
 	return names, clauses
+}
+
+// Observe reads the facts with two statements and does not write.
+func (i *Instance) Observe(ctx context.Context, n Names) (f *Facts, err error) {
+	if err := n.validate(); err != nil {
+		return nil, err
+	}
+	err = i.read(ctx, func(s *session) error {
+		f, err = s.facts(ctx, n, noLock)
+		return err
+	})
+	return f, err
+}
+
+// DatabasesOf returns the sorted names of the databases registered for a holder, the UID of a PGDatabase.
+func (i *Instance) DatabasesOf(ctx context.Context, controlPlane, holder string) ([]string, error) {
+	return queryRegistry(ctx, i, pgx.RowTo[string],
+		"SELECT name FROM "+registryTable+" WHERE kind = 'database' AND control_plane = $1 AND holder = $2 ORDER BY name", controlPlane, holder)
+}
+
+// factsSQL selects a row for each role in $1: first the owner role, then the second login. In each row, r
+// is that role, o is the owner role, and d is database $2. $3 is the privilege that allows SET ROLE.
+// Missing objects have the OID 0. The expiry of passwords is limited to dates that a status can have.
+const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS is_manager,
+	coalesce(pg_has_role(r.oid, 'USAGE')
+		AND pg_has_role(r.oid, CASE $3::text WHEN 'SET' THEN 'SET' ELSE 'MEMBER WITH ADMIN OPTION' END), false) AS manager_is_member,
+	coalesce(r.rolconnlimit > 0 AND used.role >= greatest(r.rolconnlimit - 1, 1), false)
+		OR coalesce(d.datconnlimit > 0 AND used.database >= greatest(d.datconnlimit - 1, 1), false) AS few_connections,
+	-- The fields of DatabaseFacts.
+	coalesce(d.oid, 0), coalesce(pg_get_userbyid(d.datdba), ''), coalesce(d.datdba, 0), coalesce(pg_encoding_to_char(d.encoding), ''),
+	coalesce(d.datcollate, ''), coalesce(d.datconnlimit, 0), coalesce(d.datallowconn, false), coalesce(d.datistemplate, false),
+	ARRAY(SELECT a.privilege_type FROM aclexplode(coalesce(d.datacl, acldefault('d', d.datdba))) a
+		WHERE a.grantee = 0 AND a.privilege_type IN ('CONNECT', 'TEMPORARY') ORDER BY 1) AS public_privileges,
+	-- The fields of RoleFacts.
+	coalesce(r.oid, 0), coalesce(r.rolcanlogin, false), coalesce(r.rolinherit, false), coalesce(r.rolconnlimit, 0),
+	CASE WHEN r.rolvaliduntil < '9999-01-01' THEN greatest(r.rolvaliduntil, 'epoch') END AS valid_until,
+	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
+		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
+		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL) AS privileges,
+	coalesce(r.oid = o.oid OR (pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3) -- r is o, or a member of o.
+		-- Its sessions switch to o, or to the owner of the database if o is a login with the access Owner.
+		AND ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
+			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%') =
+				ARRAY['role=' || CASE WHEN pg_has_role(o.oid, d.datdba, 'MEMBER') THEN pg_get_userbyid(d.datdba) ELSE o.rolname END]
+		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid) -- No setting is only on r or o.
+			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2)), false) AS sessions_act_as_owner,
+	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false) AS member_of_owner,
+	EXISTS (SELECT FROM pg_auth_members m JOIN pg_roles x ON x.oid = m.member WHERE m.roleid = r.oid AND NOT x.rolcreaterole) AS has_members,
+	coalesce(has_database_privilege(r.oid, d.oid, 'CONNECT'), false) AS can_connect,
+	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END AS sessions_remain
+	FROM unnest($1::text[]) WITH ORDINALITY wanted (role, n) LEFT JOIN pg_roles r ON r.rolname = wanted.role::name
+	LEFT JOIN pg_roles o ON o.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2
+	CROSS JOIN LATERAL (SELECT count(*) FILTER (WHERE usesysid = r.oid) AS role, count(*) FILTER (WHERE datid = d.oid AND usesysid IS NOT NULL) AS database
+		FROM pg_stat_activity WHERE r.rolconnlimit > 0 OR d.datconnlimit > 0) used
+	ORDER BY wanted.n`
+
+// registrySQL selects RegistryRows. Its last column is Abandoned.
+const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, access,
+	deletion_policy, credential_version, credential_kv_version, credential_time, superseded_time, leaked_at, imported, created_at,
+	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
+		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
+			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
+	FROM ` + registryTable + ` o
+	WHERE kind = 'role' AND name = ANY($1) OR kind = 'database' AND name = $2
+	ORDER BY kind, name`
+
+// Values for the argument lock of facts.
+const lockRows, noLock = true, false
+
+// facts reads the registry and then the system catalogs. If lock is true, it locks the registry rows
+// until the end of the transaction, and the registry must exist.
+func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error) {
+	registered, err := s.registryRows(ctx, n, lock)
+	if err != nil && (lock || !errors.Is(err, errNoRegistry)) {
+		return nil, err
+	}
+	all, err := collect(ctx, s, n.Database, factsSQL, []any{n.Roles(), n.Database, s.setOption()},
+		func(row pgx.CollectableRow) (*Facts, error) { return s.scanFacts(row, n, registered) })
+	if err != nil || len(all) != len(n.Roles()) {
+		return nil, cmp.Or(err, errorf(ErrUntrusted, "cannot read facts of %q: the answer of the server is invalid", n.Database))
+	}
+	f := all[0]
+	if n.Second != "" {
+		f.Second = all[1]
+		f.FewConnections = f.FewConnections || f.Second.FewConnections
+	}
+	return f, nil
+}
+
+// scanFacts returns the facts of one role and the database, from a row of factsSQL and their registry rows.
+func (s *session) scanFacts(row pgx.CollectableRow, n Names, registered []*RegistryRow) (*Facts, error) {
+	f := &Facts{Server: s.server(), names: Names{Database: n.Database}}
+	r, d, isManager := RoleFacts{}, DatabaseFacts{}, false
+	err := row.Scan(&f.Time, &f.names.Role, &isManager, &f.ManagerIsMember, &f.FewConnections,
+		&d.OID, &d.Owner, &d.OwnerOID, &d.Encoding, &d.Collate, &d.ConnectionLimit, &d.AllowConnections, &d.Template, &d.PublicPrivileges,
+		&r.OID, &r.Login, &r.Inherit, &r.ConnectionLimit, &r.ValidUntil, &r.Privileges,
+		&r.SessionsActAsOwner, &r.MemberOfOwner, &r.HasMembers, &r.CanConnect, &r.SessionsRemain)
+	if r.OID != 0 {
+		f.Role = &r
+	}
+	if d.OID != 0 {
+		f.Database = &d
+	}
+	for _, entry := range registered {
+		if entry.Kind == KindDatabase {
+			f.DatabaseRow = entry
+		} else if entry.Name == f.names.Role {
+			f.RoleRow = entry
+		}
+	}
+
+	ownsDatabase := d.OID != 0 && d.OwnerOID == r.OID
+	actsAsOwner := f.names.Role == n.Second && r.SessionsActAsOwner
+	unrelated := !ownsDatabase && !actsAsOwner // Adopting such a role would hand over the login of another application.
+	f.protectedRole = isManager || len(r.Privileges) > 0 || unrelated
+	f.systemDatabase = slices.Contains([]string{"postgres", "template0", "template1", s.i.cfg.Database, s.i.cfg.RegistryDatabase}, n.Database)
+	return f, err
+}
+
+func (s *session) registryRows(ctx context.Context, n Names, lock bool) ([]*RegistryRow, error) {
+	if s.database != s.i.cfg.RegistryDatabase {
+		return nil, errNoRegistry
+	}
+	sql := registrySQL
+	if lock {
+		sql += " FOR UPDATE"
+	}
+	return collect(ctx, s, n.Database, sql, []any{n.Roles(), n.Database}, func(row pgx.CollectableRow) (*RegistryRow, error) {
+		r := &RegistryRow{}
+		return r, row.Scan(&r.Kind, &r.Name, &r.State, &r.OID, &r.ServerIdentity, &r.Owner.ControlPlane, &r.Owner.UID, &r.Owner.Namespace,
+			&r.Owner.Name, &r.Owner.Holder, &r.Access, &r.DeletionPolicy, &r.CredentialVersion, &r.KVVersion, &r.CredentialTime,
+			&r.SupersededTime, &r.LeakedAt, &r.Imported, &r.CreatedAt, &r.Abandoned)
+	})
 }

@@ -114,7 +114,7 @@ const otherDatabasesSQL = `SELECT x.datname::text FROM pg_database d JOIN pg_dat
 func (i *Instance) Inventory(ctx context.Context, database, manager string) (*Inventory, error) {
 	inv := &Inventory{}
 	return inv, i.asManager(ctx, managerInTenant, database, func(s *session) (err error) {
-		if inv.Extensions, err = s.installed(ctx); err != nil {
+		if inv.Extensions, err = s.installedExtensions(ctx); err != nil {
 			return err
 		}
 		if inv.Roles, err = collect(ctx, s, database, roleUsesSQL, []any{manager}, pgx.RowToStructByPos[RoleUse]); err != nil {

@@ -134,6 +134,23 @@ func (s *session) grantMembership(ctx context.Context, role, member string) erro
 	return s.exec(ctx, OpGrantMembership, role, sql)
 }
 
+// settingValueSQL is the value of the entry c of pg_db_role_setting. Any login can store it in the
+// encoding of its own database, so functions that count characters, such as substr, could fail.
+const settingValueSQL = "array_to_string((string_to_array(c, '='))[2:], '=')"
+
+// settingIsUTF8SQL is true if the entry c is valid UTF-8. PostgreSQL has no function that checks this
+// without an error, so it matches the bytes with the sequences of RFC 3629.
+const settingIsUTF8SQL = `encode(replace(c, E'\\', '/')::bytea, 'hex') ~
+	'^([0-7].|(c[^01]|d.|e0[ab].|ed[89].|(e[^0d]|f0[9ab].|f[1-3][89ab].|f48.)[89ab].)[89ab].)*$'`
+
+// settingsSQL selects the settings of roles that the provider can copy to another role. It cannot
+// copy those that need a superuser, or that are not UTF-8.
+const settingsSQL = `SELECT s.setrole, s.setdatabase, split_part(c, '=', 1) AS name, ` + settingValueSQL + ` AS value
+	FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
+	WHERE split_part(c, '=', 1) NOT IN ('role', 'local_preload_libraries') AND octet_length(c) < 1000 AND ` + settingIsUTF8SQL + `
+		AND (coalesce((SELECT p.context = 'user' FROM pg_settings p WHERE p.name = split_part(c, '=', 1)), false)
+			OR has_parameter_privilege(split_part(c, '=', 1), 'SET'))`
+
 // nameLists are settings whose value is a list of names. The server would quote a literal with
 // several names as one name.
 var nameLists = []string{"search_path", "temp_tablespaces"}

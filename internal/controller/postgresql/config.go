@@ -30,6 +30,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// This file has the probe, which checks the server of a provider config each minute and writes the
+// config's status. A metric of that status and the condition reasons of errors follow at the end.
+
 // SetupConfigs starts the controllers of both kinds of provider config.
 func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
 	metrics.Registry.MustRegister(retainedMetric(mgr.GetClient()))
@@ -57,20 +60,19 @@ type prober struct {
 	logins LoginChecker
 }
 
-// probe checks the server and its registry, writes the result into the status, and disables the
-// additional logins that their Tenant does not list. It reports whether the provider can use the server.
-func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
-	status := statusOf(pc)
+// probe checks the server and its ownership registry, and reports whether the provider can use them.
+func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) (healthy bool) {
+	cfg, status := connect.PostgresConfigOf(pc), statusOf(pc)
 	status.ObservedGeneration = pc.GetGeneration()
 
-	cfg := connect.PostgresConfigOf(pc)
+	var result *postgresql.ProbeResult
 	instance, err := p.Postgres.Instance(ctx, cfg)
-	if err != nil {
-		return unhealthy(pc, err)
+	if err == nil {
+		result, err = instance.Probe(ctx)
 	}
-	result, err := instance.Probe(ctx)
-	if err != nil {
-		return unhealthy(pc, err)
+	if err != nil { // Only the warnings stay, because they can explain why the server rejects the management role.
+		status.Server = v1alpha1.ServerObservation{Warnings: status.Server.Warnings}
+		return setup.SetProbeResult(pc, ReasonOf(err), err.Error())
 	}
 	s := &status.Server
 	s.ServerVersion, s.ServerIdentity, s.TLS, s.MissingPrivileges = result.VersionString(), result.Identity, result.TLSVersion, result.Missing
@@ -79,35 +81,22 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) bool {
 	if registryErr != nil && reason == v1alpha1.ReasonProbed {
 		reason, message = ReasonOf(registryErr), registryErr.Error()
 	}
-
-	// A database without a PGDatabase counts as retained, unless this provider may not see all of them.
-	existing := p.existing
-	if p.SomeNamespaces || errors.Is(registryErr, postgresql.ErrRestoredCopy) {
-		existing = nil // Only the databases that the registry marks as retained count.
-	}
-	// If one of the following reads fails, the status keeps its last result.
-	if retained, err := instance.CountRetained(ctx, p.ControlPlane, existing); err == nil {
-		s.RetainedDatabases = retained
-	}
-	if warnings, err := instance.Warnings(ctx); err == nil {
-		s.Warnings = nil
-		for _, w := range warnings {
-			s.Warnings = append(s.Warnings, v1alpha1.ServerWarning(w))
-		}
-	}
+	p.readRetainedAndWarnings(ctx, instance, s, errors.Is(registryErr, postgresql.ErrRestoredCopy))
 	if reason == v1alpha1.ReasonProbed { // Never in a restored copy of the cluster, whose Tenants can be outdated.
-		unlisted, err := p.logins.DisableUnlisted(ctx, instance, func(db *v1alpha1.PGDatabase) bool {
-			_, config, _ := connect.ConfigRef(db)
-			return config == client.ObjectKeyFromObject(pc)
-		})
-		if err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "cannot disable logins that no Tenant lists")
-		}
-		if err == nil || len(unlisted) > 0 { // A failed check without a result keeps the previous list.
-			status.UnlistedLogins = unlisted
-		}
+		p.disableUnlisted(ctx, instance, pc)
 	}
 	return setup.SetProbeResult(pc, reason, message)
+}
+
+// healthOf returns ReasonProbed if the provider can use the server, or else the next step.
+func healthOf(r *postgresql.ProbeResult) (xpv2.ConditionReason, string) {
+	switch {
+	case len(r.Missing) > 0:
+		return v1alpha1.ReasonInsufficientPrivilege, "grant the management role: " + strings.Join(r.Missing, ", ")
+	case r.ReadOnly:
+		return v1alpha1.ReasonReadOnly, "the server does not accept writes: set spec.host to the primary, or reset default_transaction_read_only"
+	}
+	return v1alpha1.ReasonProbed, ""
 }
 
 // syncRegistry advances the heartbeat, a timestamp in the status and on the server, and fails if that shows
@@ -143,9 +132,28 @@ func ChangeAccepted(u event.UpdateEvent) bool {
 	return was.Server.Change != nil && is.Server.Change == nil
 }
 
-// existing returns the UIDs of all PGDatabases, and of the composites that control them. The registry
-// has only the composite's UID for a recreated PGDatabase, until its first successful reconcile.
-func (p *prober) existing(ctx context.Context) (map[string]bool, error) {
+// readRetainedAndWarnings updates two fields that do not affect the health. A field keeps its last value
+// if its read fails.
+func (p *prober) readRetainedAndWarnings(ctx context.Context, i *postgresql.Instance, s *v1alpha1.ServerObservation, restoredCopy bool) {
+	// A database without a PGDatabase counts as retained, unless this provider may not see all of them.
+	existing := p.existingUIDs
+	if p.SomeNamespaces || restoredCopy {
+		existing = nil // Only the databases that the registry marks as retained count.
+	}
+	if retained, err := i.CountRetained(ctx, p.ControlPlane, existing); err == nil {
+		s.RetainedDatabases = retained
+	}
+	if warnings, err := i.Warnings(ctx); err == nil {
+		s.Warnings = nil
+		for _, w := range warnings {
+			s.Warnings = append(s.Warnings, v1alpha1.ServerWarning(w))
+		}
+	}
+}
+
+// existingUIDs returns the UIDs of all PGDatabases, and of the composites that control them. The
+// registry has only the composite's UID for a recreated PGDatabase, until its first successful reconcile.
+func (p *prober) existingUIDs(ctx context.Context) (map[string]bool, error) {
 	l := &v1alpha1.PGDatabaseList{}
 	if err := p.kube.List(ctx, l, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("cannot list PGDatabases: %w", err)
@@ -158,6 +166,27 @@ func (p *prober) existing(ctx context.Context) (map[string]bool, error) {
 		}
 	}
 	return uids, nil
+}
+
+// disableUnlisted disables the additional logins that their Tenant does not list, in all databases of the config.
+func (p *prober) disableUnlisted(ctx context.Context, i *postgresql.Instance, pc resource.ProviderConfig) {
+	unlisted, err := p.logins.DisableUnlisted(ctx, i, func(db *v1alpha1.PGDatabase) bool {
+		_, config, _ := connect.ConfigRef(db)
+		return config == client.ObjectKeyFromObject(pc)
+	})
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "cannot disable logins that no Tenant lists")
+	}
+	if err == nil || len(unlisted) > 0 { // A failed check without a result keeps the previous list.
+		statusOf(pc).UnlistedLogins = unlisted
+	}
+}
+
+func statusOf(pc resource.ProviderConfig) *v1alpha1.ProviderConfigStatus {
+	if c, ok := pc.(*v1alpha1.ClusterProviderConfig); ok {
+		return &c.Status
+	}
+	return &pc.(*v1alpha1.ProviderConfig).Status //nolint:forcetypeassert // There are just two kinds.
 }
 
 // retainedMetric returns a metric with the number of retained databases. It reads the statuses of
@@ -189,31 +218,6 @@ func retainedMetric(kube client.Reader) prometheus.Collector {
 		}
 		return float64(total)
 	})
-}
-
-// unhealthy reports an error, and removes the last observation of the server. The warnings stay,
-// because they can explain why the server rejects the management role.
-func unhealthy(pc resource.ProviderConfig, err error) bool {
-	statusOf(pc).Server = v1alpha1.ServerObservation{Warnings: statusOf(pc).Server.Warnings}
-	return setup.SetProbeResult(pc, ReasonOf(err), err.Error())
-}
-
-// healthOf returns ReasonProbed if the provider can use the server, or else the next step.
-func healthOf(r *postgresql.ProbeResult) (xpv2.ConditionReason, string) {
-	switch {
-	case len(r.Missing) > 0:
-		return v1alpha1.ReasonInsufficientPrivilege, "grant the management role: " + strings.Join(r.Missing, ", ")
-	case r.ReadOnly:
-		return v1alpha1.ReasonReadOnly, "the server does not accept writes: set spec.host to the primary, or reset default_transaction_read_only"
-	}
-	return v1alpha1.ReasonProbed, ""
-}
-
-func statusOf(pc resource.ProviderConfig) *v1alpha1.ProviderConfigStatus {
-	if c, ok := pc.(*v1alpha1.ClusterProviderConfig); ok {
-		return &c.Status
-	}
-	return &pc.(*v1alpha1.ProviderConfig).Status //nolint:forcetypeassert // There are just two kinds.
 }
 
 // reasons has the condition reason of each class of errors. The first match applies.

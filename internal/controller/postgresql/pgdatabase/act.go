@@ -82,7 +82,7 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 		return e.fail(mg, err)
 	}
 	e.reportServer(mg, f.Server)
-	if f.Credential.Issued() && created(f.Server) { // logIn has verified everything, so Observe need not log in again.
+	if f.Credential.Issued() && isCreated(f.Server) { // logIn has verified everything, so Observe need not log in again.
 		v := &role.Verification{Unavailable: e.extensionError}
 		for _, x := range content.Extensions {
 			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})

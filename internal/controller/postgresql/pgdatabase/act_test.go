@@ -137,14 +137,14 @@ func TestAct(t *testing.T) {
 				t.Errorf("changes: -want, +got:\n%s", diff)
 			}
 			var got reasons
-			for i, c := range required(mg) {
+			for i, c := range requiredSteps(mg) {
 				got[i] = mg.GetCondition(c).Reason
 			}
 			if diff := cmp.Diff(tc.reasons, got); diff != "" {
 				t.Errorf("reasons: -want, +got:\n%s", diff)
 			}
 			// The next reconcile does not log in again.
-			if cached := created(f.Server) && e.LastGoodVerification(mg, &f.Facts) != nil; cached != (tc.reasons == complete) {
+			if cached := isCreated(f.Server) && e.LastGoodVerification(mg, &f.Facts) != nil; cached != (tc.reasons == complete) {
 				t.Errorf("a verification is in the cache: %t", cached)
 			}
 		})

@@ -23,36 +23,64 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/dbname"
 )
 
-// decide compares the facts with the spec. It has no side effects. The database is blocked, only
-// observed, created, ready to be created, or waits for its password.
+// This file has three parts, all without side effects: the plan, the preflight checks that can block
+// it, and the conversion of the spec for the PostgreSQL client.
+
+// decide compares the facts with the spec. The first case that matches applies.
 func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
-	p := &role.Plan{}
-	switch err := blocker(mg, f, cfg); {
+	switch err := preflightError(mg, f, cfg); {
 	case err != nil:
-		return blocked(mg, err)
+		return blockedPlan(mg, err)
 	case setup.OnlyObserves(mg) && f.Server.Database == nil:
-		return p
+		return &role.Plan{Exists: false}
 	case setup.OnlyObserves(mg):
 		return &role.Plan{Exists: true, UpToDate: true, Conditions: []xpv2.Condition{role.Passed(v1alpha1.TypeDatabaseReady), xpv2.Available()}}
 	}
-	switch { // The preflight checks have passed.
-	case created(f.Server):
-		p = role.Decide(mg, &f.Facts, drift(mg, f, cfg))
-		// Settings follow the verification, so that an invalid one does not stop a rotation.
-		if !p.Verify && f.options != nil && len(f.options.Drift.Settings) > 0 {
-			p.UpToDate, p.Diff = false, append(p.Diff, "settings")
-		}
-		addVerification(p, mg, f.Verification)
-		p.AddReady(required(mg)...)
-	case f.Credential.Issued(): // Exists stays false, so the runtime calls Create and ignores UpToDate.
-		p.UpToDate, p.Conditions = true, pending(mg)
+	var p *role.Plan
+	switch {
+	case isCreated(f.Server):
+		p = decideForCreated(mg, f, cfg)
+	case f.Credential.Issued(): // The runtime calls Create, and ignores UpToDate.
+		p = &role.Plan{Exists: false, UpToDate: true, Conditions: pendingSteps(mg)}
 	default: // There is no password yet. Exists and UpToDate keep the runtime from calling Create or Update.
-		message := f.Credential.Missing.Error()
-		p.Exists, p.UpToDate, p.Conditions = true, true, append(pending(mg),
-			role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message), setup.NotReady(v1alpha1.ReasonCredentialNotReady, message))
+		waiting := role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, f.Credential.Missing.Error())
+		p = &role.Plan{Exists: true, UpToDate: true, Conditions: append(pendingSteps(mg), waiting, setup.NotReady(waiting.Reason, waiting.Message))}
 	}
 	p.Conditions = slices.Insert(p.Conditions, 0, role.Passed(v1alpha1.TypePreflightPassed))
 	return p
+}
+
+// decideForCreated returns the plan for a database that exists. A plan with Verify is not final: Observe
+// logs in, and calls decide again with f.Verification.
+func decideForCreated(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
+	p := role.Decide(mg, &f.Facts, drift(mg, f, cfg))
+	// Settings follow the verification, so that an invalid one does not stop a rotation.
+	if !p.Verify && f.options != nil && len(f.options.Drift.Settings) > 0 {
+		p.UpToDate, p.Diff = false, append(p.Diff, "settings")
+	}
+	addVerification(p, mg, f.Verification)
+	p.AddReady(requiredSteps(mg)...)
+	return p
+}
+
+// isCreated reports whether the role and the database exist and are registered.
+func isCreated(f *postgresql.Facts) bool {
+	registered := f.RoleRow != nil && f.DatabaseRow != nil && f.DatabaseRow.OID != 0
+	return registered && f.Role != nil && f.Database != nil
+}
+
+// drift names what differs from the spec.
+func drift(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) (d []string) {
+	r := f.Reservation
+	if !f.Registered(f.Server.DatabaseRow) || f.Server.RoleRow.Owner != r.Owner {
+		d = append(d, "registry")
+	}
+	d = append(d, f.Server.RoleDrift(f.RoleSpec(mg, r.Role))...)
+	d = append(d, f.Server.DatabaseDrift(databaseSpec(mg, f, cfg))...)
+	if f.options != nil && len(f.options.Drift.ConnectRoles) > 0 {
+		d = append(d, "connectRoles")
+	}
+	return append(d, f.CredentialDrift(mg)...)
 }
 
 // addVerification adds the conditions of the database and its extensions.
@@ -71,15 +99,38 @@ func addVerification(p *role.Plan, mg *v1alpha1.PGDatabase, v *role.Verification
 	}
 	switch {
 	case v.Overdue:
-		p.Conditions = append(p.Conditions, delayed(v1alpha1.ReasonTooManyConnections, fmt.Sprintf("Login and extensions were last verified at %s. "+
+		p.Conditions = append(p.Conditions, verificationDelayed(v1alpha1.ReasonTooManyConnections, fmt.Sprintf("Login and extensions were last verified at %s. "+
 			"The next check waits until the application leaves more than one connection of its connectionLimit free.", v.At.UTC().Format(time.RFC3339))))
 	case role.IsTrue(mg, v1alpha1.TypeVerificationDelayed): // The delay is over.
 		p.Conditions = append(p.Conditions, setup.Condition(v1alpha1.TypeVerificationDelayed, corev1.ConditionFalse, v1alpha1.ReasonPassed, ""))
 	}
 }
 
-// blocked returns the plan for an error that a retry cannot fix.
-func blocked(mg *v1alpha1.PGDatabase, err error) *role.Plan {
+// requiredSteps returns the conditions that Ready depends on, in the order of the steps.
+func requiredSteps(mg *v1alpha1.PGDatabase) []xpv2.ConditionType {
+	t := []xpv2.ConditionType{v1alpha1.TypePreflightPassed, v1alpha1.TypeRoleReady, v1alpha1.TypeDatabaseReady, v1alpha1.TypeExtensionsReady}
+	if mg.Spec.ForProvider.LoginCheck != nil {
+		t = append(t, v1alpha1.TypeLoginVerified)
+	}
+	return t
+}
+
+// pendingSteps returns the reason Pending for each step after the preflight checks that has no condition yet.
+func pendingSteps(mg *v1alpha1.PGDatabase) (c []xpv2.Condition) {
+	for _, t := range requiredSteps(mg)[1:] {
+		if mg.GetCondition(t).Status == corev1.ConditionUnknown {
+			c = append(c, role.Failed(t, v1alpha1.ReasonPending, ""))
+		}
+	}
+	return c
+}
+
+func verificationDelayed(r xpv2.ConditionReason, message string) xpv2.Condition {
+	return setup.Condition(v1alpha1.TypeVerificationDelayed, corev1.ConditionTrue, r, message)
+}
+
+// blockedPlan returns the plan for an error that a retry cannot fix.
+func blockedPlan(mg *v1alpha1.PGDatabase, err error) *role.Plan {
 	p := role.Blocked(v1alpha1.TypePreflightPassed, err)
 	if r := group.ReasonOf(err); r == v1alpha1.ReasonDataLost || r == v1alpha1.ReasonIdentityChanged {
 		p.Conditions = append(p.Conditions, role.Failed(v1alpha1.TypeDatabaseReady, r, err.Error()))
@@ -93,9 +144,9 @@ func blocked(mg *v1alpha1.PGDatabase, err error) *role.Plan {
 	return p
 }
 
-// blocker returns the first error that blocks the database. gather sets namespaceDenied and
-// quotaExceeded only for a new database, and not for one that is registered or adopted.
-func blocker(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) error {
+// preflightError returns the first error that blocks the database. The limits of the provider config
+// (namespaceDenied and quotaExceeded) are only in the facts of a new database, not of an adopted one.
+func preflightError(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) error {
 	if f.Blocked != nil || setup.OnlyObserves(mg) {
 		return f.Blocked
 	}
@@ -106,14 +157,14 @@ func blocker(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) err
 		return role.Errorf(v1alpha1.ReasonRefNotPermitted, "%s does not allow new databases in namespace %q: use another one, "+
 			"or ask an administrator to add the namespace to spec.allowedNamespaces", role.ConfigName(cfg), mg.GetNamespace())
 	}
-	if err := cmp.Or(f.quotaExceeded, f.secretConflict, f.invalidOption); err != nil || created(f.Server) {
+	if err := cmp.Or(f.quotaExceeded, f.secretConflict, f.invalidOption); err != nil || isCreated(f.Server) {
 		return err // The remaining checks only block the creation.
 	}
 	if f.templateSessions > 0 {
 		return postgresql.InUseError(templateOf(mg, cfg), f.templateSessions)
 	}
 	for _, s := range extensionSpecs(mg) {
-		if err := unavailable(s, f.available); err != nil {
+		if err := checkAvailable(s, f.available); err != nil {
 			return err
 		}
 	}
@@ -147,18 +198,21 @@ func checkNames(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) 
 			"or with one that begins with %q and does not end with an underscore and 10 hexadecimal digits. Or have an administrator add %s",
 			k, name, dbname.Prefix(r.Owner.Namespace), role.AdoptionEntry(r, postgresql.Unregistered, cfg))
 	}
-	err := cmp.Or(check(postgresql.KindDatabase, r.Database), check(postgresql.KindRole, r.Role))
-	// The second login is checked for each new spec, and again when the first rotation creates its role.
+	if err := cmp.Or(check(postgresql.KindDatabase, r.Database), check(postgresql.KindRole, r.Role)); err != nil {
+		return err
+	}
+	// The second login is the role that alternates with the owner role in rotations. Its name is checked
+	// for each new spec, and again when the first rotation creates it.
 	secondIsFree := f.Server.Second != nil && f.Server.Second.WouldCreate(postgresql.KindRole, r)
 	mustCheckSecond := secondIsFree && (!role.IsTrueForSpec(mg, v1alpha1.TypePreflightPassed) || f.Credential.Login == r.Second)
-	if err == nil && mustCheckSecond && r.Second != dbname.SecondLogin(r.Role) {
+	if mustCheckSecond && r.Second != dbname.SecondLogin(r.Role) {
 		return role.Errorf(v1alpha1.ReasonNameNotPermitted, "the second login %q must have the name %q", r.Second, dbname.SecondLogin(r.Role))
 	}
-	return err
+	return nil
 }
 
-// unavailable returns an error if the server does not offer the extension or its version.
-func unavailable(s postgresql.ExtensionSpec, available map[string]postgresql.AvailableExtension) error {
+// checkAvailable returns an error if the server does not offer the extension or its version.
+func checkAvailable(s postgresql.ExtensionSpec, available map[string]postgresql.AvailableExtension) error {
 	switch x, ok := available[s.Name]; {
 	case !ok:
 		return role.Errorf(v1alpha1.ReasonExtensionUnavailable, "the server does not offer extension %q: check the spelling and correct the entry, "+
@@ -168,49 +222,6 @@ func unavailable(s postgresql.ExtensionSpec, available map[string]postgresql.Ava
 			s.Version, s.Name, x.Default)
 	}
 	return nil
-}
-
-// created reports whether the role and the database exist and are registered.
-func created(f *postgresql.Facts) bool {
-	registered := f.RoleRow != nil && f.DatabaseRow != nil && f.DatabaseRow.OID != 0
-	return registered && f.Role != nil && f.Database != nil
-}
-
-// drift names what differs from the spec.
-func drift(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) (d []string) {
-	r := f.Reservation
-	if !f.Registered(f.Server.DatabaseRow) || f.Server.RoleRow.Owner != r.Owner {
-		d = append(d, "registry")
-	}
-	d = append(d, f.Server.RoleDrift(f.RoleSpec(mg, r.Role))...)
-	d = append(d, f.Server.DatabaseDrift(databaseSpec(mg, f, cfg))...)
-	if f.options != nil && len(f.options.Drift.ConnectRoles) > 0 {
-		d = append(d, "connectRoles")
-	}
-	return append(d, f.CredentialDrift(mg)...)
-}
-
-// required returns the conditions that Ready depends on, in the order of the steps.
-func required(mg *v1alpha1.PGDatabase) []xpv2.ConditionType {
-	t := []xpv2.ConditionType{v1alpha1.TypePreflightPassed, v1alpha1.TypeRoleReady, v1alpha1.TypeDatabaseReady, v1alpha1.TypeExtensionsReady}
-	if mg.Spec.ForProvider.LoginCheck != nil {
-		t = append(t, v1alpha1.TypeLoginVerified)
-	}
-	return t
-}
-
-// pending returns the reason Pending for each step after the preflight checks that has no condition yet.
-func pending(mg *v1alpha1.PGDatabase) (c []xpv2.Condition) {
-	for _, t := range required(mg)[1:] {
-		if mg.GetCondition(t).Status == corev1.ConditionUnknown {
-			c = append(c, role.Failed(t, v1alpha1.ReasonPending, ""))
-		}
-	}
-	return c
-}
-
-func delayed(r xpv2.ConditionReason, message string) xpv2.Condition {
-	return setup.Condition(v1alpha1.TypeVerificationDelayed, corev1.ConditionTrue, r, message)
 }
 
 func databaseSpec(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) postgresql.DatabaseSpec {

@@ -173,14 +173,14 @@ func TestPending(t *testing.T) {
 	mg := newDatabase(withLoginCheck("x"))
 	mg.SetConditions(role.Passed(v1alpha1.TypeRoleReady), role.Failed(v1alpha1.TypeDatabaseReady, v1alpha1.ReasonDataLost, ""))
 	var got []xpv2.ConditionType
-	for _, c := range pending(mg) {
+	for _, c := range pendingSteps(mg) {
 		if c.Reason != v1alpha1.ReasonPending || c.Status != corev1.ConditionFalse {
 			t.Errorf("%s: want False with reason Pending, got %s with reason %s", c.Type, c.Status, c.Reason)
 		}
 		got = append(got, c.Type)
 	}
 	if diff := cmp.Diff([]xpv2.ConditionType{v1alpha1.TypeExtensionsReady, v1alpha1.TypeLoginVerified}, got); diff != "" {
-		t.Errorf("pending(...): -want, +got:\n%s", diff)
+		t.Errorf("pendingSteps(...): -want, +got:\n%s", diff)
 	}
 }
 

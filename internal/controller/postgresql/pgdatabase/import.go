@@ -51,9 +51,9 @@ func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *
 	return nil
 }
 
-// protectOldPassword returns the next status.atProvider.import, which tells the composite which first
-// credential to issue: nil if the owner role can use the current one, and unchanged if import.passwordFrom
-// fails. It removes a credential from f that would replace the old password, and can set f.Blocked.
+// protectOldPassword removes a credential from f that would replace the old password. It returns the next
+// status.atProvider.import, which tells the composite which first credential to issue, or nil if the owner
+// role has a safe one. If import.passwordFrom is wrong, it sets f.Blocked and keeps the status.
 func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (*v1alpha1.ImportObservation, error) {
 	options, owner := ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{}), e.Names.Role
 	logIn := func(password string) error {
@@ -78,7 +78,7 @@ func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDataba
 	if err == nil {
 		err = logIn(values[0])
 	}
-	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, postgresql.ErrLoginRejected) { // For any reason.
+	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, postgresql.ErrLoginRejected) {
 		f.Blocked = role.Errorf(v1alpha1.ReasonImportRefused, "import.passwordFrom must have the current password of role %q: %s", owner, err.Error())
 		return mg.Status.AtProvider.Import, nil
 	}

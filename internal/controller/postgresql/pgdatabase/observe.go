@@ -76,7 +76,7 @@ func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.Ext
 	if !role.StaysReady(mg, err) {
 		return managed.ExternalObservation{}, e.fail(mg, err)
 	}
-	setup.Mark(mg, delayed(group.ReasonOf(err), err.Error()))
+	setup.Mark(mg, verificationDelayed(group.ReasonOf(err), err.Error()))
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true, ConnectionDetails: e.connectionDetails(mg)}, nil
 }
 
@@ -134,7 +134,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 		f.Blocked = e.Explain(ctx, mg, f.Reservation, err)
 		return nil
 	}
-	if !created(f.Server) {
+	if !isCreated(f.Server) {
 		err = e.gatherForCreation(ctx, mg, f)
 	} else if options := optionsOf(mg, f, e.Config); options != nil {
 		f.options, err = e.instance.ObserveOptions(ctx, e.Names.Database, *options)
@@ -245,7 +245,7 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 	available, err := e.instance.AvailableExtensions(ctx, differ)
 	for _, s := range differ {
 		// An extension that no update can fix is not drift. v.Unavailable gets the first such error.
-		if why := cmp.Or(e.extensionError, unavailable(s, available)); why != nil {
+		if why := cmp.Or(e.extensionError, checkAvailable(s, available)); why != nil {
 			v.Unavailable = cmp.Or(v.Unavailable, why)
 		} else {
 			v.Drift = append(v.Drift, "extension "+s.Name)

@@ -147,7 +147,7 @@ func (e *external) fail(mg *v1alpha1.PGDatabase, err error) error {
 
 // failStep is like fail, and also sets the condition t of the step that failed.
 func (e *external) failStep(mg *v1alpha1.PGDatabase, t xpv2.ConditionType, err error) error {
-	setup.Mark(mg, pending(mg)...)
+	setup.Mark(mg, pendingSteps(mg)...)
 	failure := e.fail(mg, err)
 	r := group.ReasonOf(failure)
 	if meta.WasDeleted(mg) && r == v1alpha1.ReasonInstanceUnreachable {

@@ -21,11 +21,15 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// This file creates, updates and deletes the role of a login. Only the owner role of the database can
+// grant and revoke its privileges, so these steps log in with the credential of the PGDatabase.
+
 func (e *external) Create(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalCreation, error) {
 	return managed.ExternalCreation{}, fail(mg, e.act(ctx, mg, e.facts))
 }
 
-// Update runs the revocation that Observe has stored in e, observes again, and applies the spec with the new e.facts.
+// Update applies the spec. If Observe has found access that must end, it has read nothing else. Update
+// then revokes the login first, and observes again to get the facts.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalUpdate, error) {
 	if f := e.revocation; f != nil {
 		if err := e.revoke(ctx, f); err != nil {
@@ -39,7 +43,7 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 			return managed.ExternalUpdate{}, fail(mg, role.Errorf(v1alpha1.ReasonInUse, "role %q has regained its access", e.Names.Role))
 		}
 	}
-	act := func() error { return fail(mg, e.act(ctx, mg, e.facts)) }
+	act := func() error { return fail(mg, e.act(ctx, mg, e.facts)) } // Each Observe in role.Update replaces e.facts.
 	mustActAgain := func() bool { return e.facts.MustEndAccess(mg) }
 	return managed.ExternalUpdate{}, role.Update(ctx, mg, e, act, mustActAgain)
 }

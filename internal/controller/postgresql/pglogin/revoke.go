@@ -20,7 +20,8 @@ import (
 )
 
 // This file ends the access of a login that is removed, expired or demoted. That is the first step of
-// a reconcile. Disabling its roles needs no password, no Secret and no session in the database.
+// a reconcile: Observe calls dueRevocation, and Update calls revoke. Disabling the roles of the login
+// needs no password, no Secret and no session in the database.
 
 // reasonGrantsRemain is the reason of the event for roles that a login with the access Owner may have let in.
 const reasonGrantsRemain event.Reason = "GrantsRemain"
@@ -49,7 +50,8 @@ func hasAccess(f *postgresql.Facts) bool {
 // returns nil for a role that was replaced or has another owner, which is not the provider's to change.
 func (e *external) dueRevocation(ctx context.Context, mg *v1alpha1.PGLogin, server *postgresql.Facts) (f *role.Facts, err error) {
 	mustEnd := removed(mg) || expired(mg, server.Time) || demoted(mg, server)
-	if mayHaveAccess := hasAccess(server) || hadOwnerAccess(server); !mustEnd || !mayHaveAccess {
+	mayHaveAccess := hasAccess(server) || hadOwnerAccess(server)
+	if !mustEnd || !mayHaveAccess {
 		return nil, nil
 	}
 	f = &role.Facts{Server: server}
@@ -103,15 +105,7 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var password string // The one that the provider gave the owner role.
-	switch {
-	case current.Login == names.Role || !current.Issued():
-		password, err = current.ReadIfLatest(ctx)
-	case current.Earlier != nil && f.RoleRow.KVVersion > 0: // A rotation has replaced it, and the source keeps earlier versions.
-		password, err = current.Earlier(ctx, f.RoleRow.KVVersion)
-	default:
-		err = role.Errorf(v1alpha1.ReasonInUse, "the provider cannot check the password of this previous login: end it, or wait for its deadline")
-	}
+	password, err := issuedPassword(ctx, current, f.RoleRow)
 	if err != nil {
 		return err
 	}
@@ -124,6 +118,18 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 		return err // A previous login stays revoked. The current one gets its password and LOGIN back.
 	}
 	return e.instance.EnsureRole(ctx, r, postgresql.RoleSpec{ConnectionLimit: f.Role.ConnectionLimit, Password: password})
+}
+
+// issuedPassword returns the password that the provider gave the owner role, whose registry row is given.
+// After a rotation, the current credential of the PGDatabase is that of its second login.
+func issuedPassword(ctx context.Context, current *role.Credential, owner *postgresql.RegistryRow) (string, error) {
+	switch {
+	case current.Login == owner.Name || !current.Issued():
+		return current.ReadIfLatest(ctx)
+	case current.Earlier != nil && owner.KVVersion > 0: // The source keeps earlier versions.
+		return current.Earlier(ctx, owner.KVVersion)
+	}
+	return "", role.Errorf(v1alpha1.ReasonInUse, "the provider cannot check the password of this previous login: end it, or wait for its deadline")
 }
 
 // warnOfGrants names the other roles with access to the database, after a login that could grant it

@@ -54,7 +54,7 @@ func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error
 		return c.Server.RecordLeak(ctx, f.Reservation, specOf(mg).leakedAt())
 	}
 	p := f.previous
-	if check := f.Credential.CheckCurrent; !p.superseded && check != nil {
+	if check := f.Credential.CheckCurrent; !p.overlapStored && check != nil {
 		if err := check(ctx); err != nil { // With an outdated credential, p would be the current login.
 			return err
 		}

@@ -23,8 +23,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// This file finds the deadline and the users of the previous login. It only runs during a rotation.
-// The overlap is the time in which both the previous and the current login work.
+// This file decides when the previous login ends, and finds its users. It only runs during a rotation.
+// The overlap is the time in which both the previous and the current login work. It begins when the
+// Secret of the application has the current credential.
 
 const (
 	defaultMinOverlap = 24 * time.Hour
@@ -46,26 +47,26 @@ type previousLogin struct {
 	v1alpha1.PreviousLogin
 
 	server *postgresql.Facts
-	// superseded is true if the overlap has begun: the server has its start and its deadline. Until then,
+	// overlapStored is true if the server has the start and the deadline of the overlap. Until then,
 	// start is the current time.
-	superseded bool
-	start      time.Time
+	overlapStored bool
+	start         time.Time
 	// An unused login ends after minOverlap, any login after maxOverlap. An overlap in the spec sets both.
 	minOverlap, maxOverlap time.Duration
-	// keep is true for the old password of an imported role, until the spec revokes it.
-	keep bool
-	// used and unused say whether Pods or sessions use the login. Both are false if a read has failed.
-	used, unused bool
+	// neverExpires is true for the old password of an imported role, until the spec revokes it.
+	neverExpires bool
+	// used is true if Pods or sessions use the login. usersKnown is false if a read of them has failed.
+	used, usersKnown bool
 }
 
 func (c *Client) gatherPrevious(ctx context.Context, mg setup.Object, name string, server *postgresql.Facts) *previousLogin {
 	second, defaults, row := specOf(mg).SecondLogin, c.Config.Server.Rotation, server.RoleRow
 	p := &previousLogin{
 		PreviousLogin: v1alpha1.PreviousLogin{Name: name}, server: server, start: server.Time.Truncate(time.Second),
-		superseded: !row.SupersededTime.IsZero() && server.Role.ValidUntil != nil,
-		minOverlap: cmp.Or(defaults.MinOverlap.Duration, defaultMinOverlap), maxOverlap: cmp.Or(defaults.MaxOverlap.Duration, defaultMaxOverlap),
+		overlapStored: !row.SupersededTime.IsZero() && server.Role.ValidUntil != nil,
+		minOverlap:    cmp.Or(defaults.MinOverlap.Duration, defaultMinOverlap), maxOverlap: cmp.Or(defaults.MaxOverlap.Duration, defaultMaxOverlap),
 	}
-	if p.superseded && row.SupersededTime.Before(p.start) { // A later time is from a wrong clock.
+	if p.overlapStored && row.SupersededTime.Before(p.start) { // A later time is from a wrong clock.
 		p.start = row.SupersededTime
 	}
 	if second.Overlap != nil {
@@ -73,8 +74,8 @@ func (c *Client) gatherPrevious(ctx context.Context, mg setup.Object, name strin
 	}
 	if db, ok := mg.(*v1alpha1.PGDatabase); ok && server.HasOldPassword() {
 		options := db.Spec.ForProvider.Import
-		p.keep = options == nil || !options.RevokeOldPassword
-		if !p.keep {
+		p.neverExpires = options == nil || !options.RevokeOldPassword
+		if !p.neverExpires {
 			p.minOverlap, p.maxOverlap = 0, 0
 		}
 	}
@@ -95,7 +96,7 @@ func (p *previousLogin) deadline() time.Time {
 // any case. It is Overdue if it is still used after half of the time for which it is sure to work.
 func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 	s := p.PreviousLogin
-	if overlapBegun := p.superseded || delivered; p.keep || !overlapBegun {
+	if overlapBegun := p.overlapStored || delivered; p.neverExpires || !overlapBegun {
 		return &s
 	}
 	s.ValidUntil = statusTime(p.deadline())
@@ -103,7 +104,7 @@ func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 		s.KeptUntil = kept
 	}
 	guaranteed := cmp.Or(s.KeptUntil, s.ValidUntil).Sub(p.start) // The login works for at least this long.
-	s.Overdue = p.used && p.superseded && p.server.Time.Sub(p.start) >= guaranteed/2
+	s.Overdue = p.used && p.overlapStored && p.server.Time.Sub(p.start) >= guaranteed/2
 	return &s
 }
 
@@ -112,14 +113,17 @@ func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 func (p *previousLogin) next(delivered, loginVerified bool) transition {
 	overlap, now := p.status(delivered), p.server.Time
 	minOverlapOver := overlap.KeptUntil != nil && !overlap.KeptUntil.After(now)
+	unused := p.usersKnown && !p.used
 	switch {
 	case !p.server.Role.Login: // A session has survived a revocation, and must not get an overlap.
 		return revokePrevious
 	case overlap.ValidUntil == nil: // The overlap has not begun.
 		return none
-	case !overlap.ValidUntil.After(now), minOverlapOver && p.unused && loginVerified:
+	case !overlap.ValidUntil.After(now): // The deadline has passed.
 		return revokePrevious
-	case !p.superseded || overlap.ValidUntil.Unix() != p.server.Role.ValidUntil.Unix(): // The server lacks the deadline.
+	case minOverlapOver && unused && loginVerified:
+		return revokePrevious
+	case !p.overlapStored || overlap.ValidUntil.Unix() != p.server.Role.ValidUntil.Unix(): // The server lacks the deadline.
 		return supersede
 	}
 	return none
@@ -161,7 +165,7 @@ func (c *Client) findUsers(ctx context.Context, mg setup.Object, p *previousLogi
 		ctrl.LoggerFrom(ctx).Error(err, "cannot find the users of the previous login")
 	}
 	p.used = len(p.Users) > 0 || usedWithin(quietPeriod)
-	p.unused = !p.used && err == nil
+	p.usersKnown = err == nil
 }
 
 // podsBefore returns Pods that were created before a time, and keep a password of the delivered Secret.
