@@ -234,11 +234,10 @@ func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx
 	if p == management {
 		// Each poll runs the same queries of the catalogs. Planning them takes ten times longer than running them.
 		cc.RuntimeParams["plan_cache_mode"] = "force_generic_plan"
-	}
-	if p == management && i.cfg.PlaintextPasswords {
-		cc.RuntimeParams["password_encryption"] = "scram-sha-256"
-	}
-	if p != management {
+		if i.cfg.PlaintextPasswords {
+			cc.RuntimeParams["password_encryption"] = "scram-sha-256"
+		}
+	} else {
 		cc.RuntimeParams["lock_timeout"] = milliseconds(tenantLockTimeout)
 		cc.RuntimeParams["statement_timeout"] = milliseconds(tenantStatementTimeout)
 	}

@@ -236,13 +236,8 @@ func (i *Instance) grantPublic(ctx context.Context, database, owner string, impo
 }
 
 func (s *session) installedExtensions(ctx context.Context) (map[string]Extension, error) {
-	list, err := collect(ctx, s, "extensions", `SELECT e.extname, e.extversion, n.nspname, e.extrelocatable
-		FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace`, nil, pgx.RowToStructByPos[Extension])
-	out := map[string]Extension{}
-	for _, e := range list {
-		out[e.Name] = e
-	}
-	return out, err
+	return collectMap[Extension](ctx, s, "extensions", `SELECT e.extname, ROW(e.extname, e.extversion, n.nspname, e.extrelocatable)
+		FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace`)
 }
 
 // An AvailableExtension is an extension that the server offers.
@@ -255,20 +250,19 @@ type AvailableExtension struct {
 
 // AvailableExtensions returns those of the extensions that the server offers, by name. It does not
 // connect to the database of a tenant.
-func (i *Instance) AvailableExtensions(ctx context.Context, specs []ExtensionSpec) (map[string]AvailableExtension, error) {
-	names, out := []string{}, map[string]AvailableExtension{}
+func (i *Instance) AvailableExtensions(ctx context.Context, specs []ExtensionSpec) (out map[string]AvailableExtension, err error) {
+	var names []string
 	for _, x := range specs {
 		names = append(names, x.Name)
 	}
-	return out, i.read(ctx, func(s *session) error {
-		list, err := collect(ctx, s, "available extensions", `SELECT name, coalesce(default_version, ''), array_agg(version ORDER BY version)
+	err = i.read(ctx, func(s *session) error {
+		out, err = collectMap[AvailableExtension](ctx, s, "available extensions", `SELECT name,
+			ROW(name, coalesce(default_version, ''), array_agg(version ORDER BY version))
 			FROM pg_available_extensions JOIN pg_available_extension_versions USING (name)
-			WHERE name = ANY($1::text[]::name[]) GROUP BY name, default_version`, []any{names}, pgx.RowToStructByPos[AvailableExtension])
-		for _, a := range list {
-			out[a.Name] = a
-		}
+			WHERE name = ANY($1::text[]::name[]) GROUP BY name, default_version`, names)
 		return err
 	})
+	return out, err
 }
 
 // ensureExtensions returns the result of each extension, or an error if the remaining extensions must

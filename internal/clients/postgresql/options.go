@@ -8,8 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/jackc/pgx/v5"
 )
 
 // Options are the desired settings of a database, and the roles of administrators that can connect.
@@ -58,7 +56,7 @@ func (i *Instance) ObserveOptions(ctx context.Context, database string, o Option
 }
 
 func (s *session) optionFacts(ctx context.Context, database string, o Options) (*OptionFacts, error) {
-	canConnect, err := collectMap[bool](ctx, s, database, connectRolesSQL, slices.Concat(o.ConnectRoles, o.Applied.ConnectRoles))
+	canConnect, err := collectMap[bool](ctx, s, database, connectRolesSQL, database, slices.Concat(o.ConnectRoles, o.Applied.ConnectRoles))
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +71,7 @@ func (s *session) optionFacts(ctx context.Context, database string, o Options) (
 	}
 	names := slices.AppendSeq(slices.Clone(o.Applied.Settings), maps.Keys(o.Settings))
 	slices.Sort(names)
-	values, err := collectMap[*string](ctx, s, database, databaseSettingsSQL, names)
+	values, err := collectMap[*string](ctx, s, database, databaseSettingsSQL, database, names)
 	if err != nil {
 		return nil, err
 	}
@@ -91,18 +89,6 @@ func (s *session) optionFacts(ctx context.Context, database string, o Options) (
 		}
 	}
 	return f, nil
-}
-
-// collectMap runs a query about names in a database, and returns the second column by the first.
-func collectMap[T any](ctx context.Context, s *session, database, sql string, names []string) (map[string]T, error) {
-	out := map[string]T{}
-	_, err := collect(ctx, s, database, sql, []any{database, names}, func(row pgx.CollectableRow) (value T, err error) {
-		var name string
-		err = row.Scan(&name, &value)
-		out[name] = value
-		return value, err
-	})
-	return out, err
 }
 
 // EnsureOptions changes the options that differ. An invalid setting does not prevent the others.

@@ -228,6 +228,18 @@ func collect[T any](ctx context.Context, s *session, subject, sql string, args [
 	return out, nil
 }
 
+// collectMap returns the second column of a query by the first, which is a name. A ROW fills a struct.
+func collectMap[T any](ctx context.Context, s *session, subject, sql string, args ...any) (map[string]T, error) {
+	out := map[string]T{}
+	_, err := collect(ctx, s, subject, sql, args, func(row pgx.CollectableRow) (value T, err error) {
+		var name string
+		err = row.Scan(&name, &value)
+		out[name] = value
+		return value, err
+	})
+	return out, err
+}
+
 func (s *session) startStatement() {
 	s.i.statements.Add(1)
 	s.answerBytes.Store(0)
