@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	kerrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -94,7 +92,7 @@ func getClaim(ctx context.Context, live client.Reader, name types.NamespacedName
 	claim.SetGroupVersionKind(gvk)
 	err := live.Get(ctx, name, claim)
 	switch {
-	case kerrors.IsNotFound(err), meta.IsNoMatchError(err):
+	case isGone(err):
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("cannot get claim %s %q: %w", gvk.Kind, name.Name, err)

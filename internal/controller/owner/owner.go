@@ -36,9 +36,6 @@ type Identity struct {
 	Name      string
 }
 
-// String returns namespace/name (uid).
-func (i Identity) String() string { return fmt.Sprintf("%s/%s (%s)", i.Namespace, i.Name, i.UID) }
-
 // A Resolver finds owners and caches them. It does not cache the owners of cluster-scoped
 // composites, because such a composite can get another claim.
 type Resolver struct {
@@ -162,17 +159,14 @@ func compositeMetadata(ctx context.Context, live client.Reader, namespace string
 	}
 	c := &metav1.PartialObjectMetadata{}
 	err := get(ctx, live, namespace, ref, c)
-	switch {
-	case kerrors.IsNotFound(err), meta.IsNoMatchError(err):
-		// An object whose kind was deleted does not exist either.
-		return nil, nil
-	case err != nil:
-		return nil, err
-	case c.GetUID() != ref.UID:
+	if isGone(err) || (err == nil && c.GetUID() != ref.UID) {
 		return nil, nil
 	}
-	return c, nil
+	return c, err
 }
+
+// isGone reports whether a request failed because the object or its whole kind does not exist.
+func isGone(err error) bool { return kerrors.IsNotFound(err) || meta.IsNoMatchError(err) }
 
 // get reads the object of an owner reference. It is in the given namespace or cluster-scoped.
 func get(ctx context.Context, live client.Reader, namespace string, ref *metav1.OwnerReference, into client.Object) error {
