@@ -65,7 +65,8 @@ func Parse(documents []byte) ([]*unstructured.Unstructured, error) {
 func (p *Plane) Create(ctx context.Context, objects ...client.Object) error {
 	for _, o := range objects {
 		if err := retry(ctx, func() error { return client.IgnoreAlreadyExists(p.client.Create(ctx, o)) }); err != nil {
-			return fmt.Errorf("cannot create %T %q: %w", o, o.GetName(), err)
+			gvk, _ := p.client.GroupVersionKindFor(o) // If the kind is unknown, err names the Go type.
+			return fmt.Errorf("cannot create %s %q: %w", gvk.Kind, o.GetName(), err)
 		}
 	}
 	return nil

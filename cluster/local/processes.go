@@ -73,7 +73,7 @@ func (p *Plane) kill(name string) (*process.Process, error) {
 // returns the last error of the check.
 func (p *Plane) WaitFor(ctx context.Context, what string, check func(context.Context) error) error {
 	if err := process.Poll(ctx, p.reporting(what, check)); err != nil {
-		return fmt.Errorf("timed out waiting for %s: %w", what, err)
+		return fmt.Errorf("stopped waiting for %s: %w", what, err)
 	}
 	return nil
 }

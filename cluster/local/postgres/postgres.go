@@ -77,6 +77,9 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !hasBinaries(bin) { // Binaries does not check the folder in BinDirEnv.
+		return nil, fmt.Errorf("cannot find initdb and postgres in %q", bin)
+	}
 	user, err := serverUser()
 	if err != nil {
 		return nil, err
