@@ -21,8 +21,8 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// Annotation marks the layers that Crossplane reads. The image config has a label with the same
-// meaning for each of them, because package files do not keep annotations. See
+// Annotation marks the layers that Crossplane reads. Package files do not keep annotations, so the
+// image config repeats each one as a label with the layer's digest. See
 // https://github.com/crossplane/crossplane/blob/main/contributing/specifications/xpkg.md.
 const Annotation = "io.crossplane.xpkg"
 
@@ -66,11 +66,11 @@ func (b *Builder) Build(ctx context.Context, p Package) (v1.Image, error) {
 		cfg.Config.User, cfg.Config.Entrypoint = user, []string{"/" + p.Name}
 	}
 	for _, l := range []struct {
-		file, mark, root string
-		paths            []string
+		file, annotation, root string
+		paths                  []string
 	}{
-		{file: "package.yaml", mark: "base", root: filepath.Join(b.Source, p.Root), paths: p.Include},
-		{file: ".up/examples.yaml", mark: "upbound", root: b.Source, paths: p.Examples},
+		{file: "package.yaml", annotation: "base", root: filepath.Join(b.Source, p.Root), paths: p.Include},
+		{file: ".up/examples.yaml", annotation: "upbound", root: b.Source, paths: p.Examples},
 	} {
 		if len(l.paths) == 0 {
 			continue
@@ -87,8 +87,8 @@ func (b *Builder) Build(ctx context.Context, p Package) (v1.Image, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot compute digest of layer: %w", err)
 		}
-		cfg.Config.Labels[Annotation+":"+digest.String()] = l.mark
-		layers = append(layers, mutate.Addendum{Layer: layer, Annotations: map[string]string{Annotation: l.mark}})
+		cfg.Config.Labels[Annotation+":"+digest.String()] = l.annotation
+		layers = append(layers, mutate.Addendum{Layer: layer, Annotations: map[string]string{Annotation: l.annotation}})
 	}
 	img, err := mutate.ConfigFile(empty.Image, cfg)
 	if err != nil {
@@ -167,8 +167,11 @@ func Documents(root string, paths ...string) ([]byte, error) {
 	var out bytes.Buffer
 	for _, p := range paths {
 		err := filepath.WalkDir(filepath.Join(root, p), func(path string, e fs.DirEntry, err error) error {
-			if err != nil || e.IsDir() || filepath.Ext(path) != ".yaml" {
+			if err != nil {
 				return err
+			}
+			if e.IsDir() || filepath.Ext(path) != ".yaml" {
+				return nil
 			}
 			raw, err := os.ReadFile(path)
 			if err != nil {
@@ -208,6 +211,7 @@ func newLayer(files ...file) (v1.Layer, error) {
 	}
 	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(out.Bytes())), nil }
 	l, err := tarball.LayerFromOpener(open, tarball.WithCompressedCaching)
-	// The struct hides the layer's empty annotations, which are not part of an encoded manifest.
+	// The struct hides the layer's Descriptor method, which returns an empty map of annotations.
+	// Encoding drops that map, so the manifest in memory would differ from the encoded one.
 	return struct{ v1.Layer }{l}, err
 }

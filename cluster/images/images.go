@@ -102,7 +102,8 @@ func (p Package) Kind() string {
 // the name that Crossplane gives to dependencies. Compositions refer to it.
 func (p Package) ObjectName() string {
 	if p.Kind() == "Configuration" {
-		// With the same object, an administrator can later change to the Configuration with all kinds.
+		// configuration-terdut-databases shares the object name of configuration-terdut, so that an
+		// administrator can upgrade from the first to the second in place.
 		return strings.TrimSuffix(p.Name, "-databases")
 	}
 	return path.Base(Repository) + "-" + p.Name

@@ -49,7 +49,7 @@ func (p *Plane) startCrossplane(ctx context.Context) error {
 	g.Go(func() error { return p.startRBACManager(ctx) })
 	g.Go(func() error { return p.initCrossplane(ctx) })
 	g.Go(func() error {
-		// The initialisation creates the certificate first, so Crossplane can start before it ends.
+		// Crossplane waits only for its certificate, which the initialisation creates first.
 		if err := p.writeClientCertificate(ctx); err != nil {
 			return err
 		}
@@ -111,7 +111,7 @@ func (p *Plane) newCrossplaneSettings(ctx context.Context) (crossplaneSettings, 
 			"TLS_SERVER_SECRET_NAME=crossplane-tls-server",
 			"TLS_CLIENT_SECRET_NAME=" + clientTLSSecret,
 			"TLS_CLIENT_CERTS_DIR=" + certs,
-			// The CRDs exist already. The initialisation would install them one by one.
+			// An empty folder: installChart has created the CRDs, faster than the initialisation would.
 			"CRDS_PATH=" + noCRDs,
 			"XPKG_CACHE_DIR=" + cache,
 			fmt.Sprintf("HEALTH_PROBE_PORT=%d", health),
@@ -132,7 +132,7 @@ func (p *Plane) RestartCrossplane(ctx context.Context, flags ...string) error {
 	return p.startCore(ctx, flags)
 }
 
-// startCore starts Crossplane. It leaves the programs of packages to package runtime.
+// startCore starts Crossplane. It does not run providers and functions: cluster/local/runtime does.
 func (p *Plane) startCore(ctx context.Context, flags []string) error {
 	reconciles := min(reconcilesPerCore*runtime.GOMAXPROCS(0), 100)
 	args := []string{"core", "start", "--package-runtime=External", fmt.Sprintf("--max-concurrent-reconciles=%d", reconciles)}
@@ -145,7 +145,7 @@ func (p *Plane) startRBACManager(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	_, err = p.run(p.spec("crossplane-rbac-manager", toolchain.Crossplane, []string{"KUBECONFIG=" + kubeconfig},
+	_, err = p.startProcess(p.spec("crossplane-rbac-manager", toolchain.Crossplane, []string{"KUBECONFIG=" + kubeconfig},
 		"rbac", "start", "--provider-clusterrole=crossplane:allowed-provider-permissions"))
 	return err
 }

@@ -63,8 +63,7 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 	args := []string{
 		"--etcd-servers=" + etcd,
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", fmt.Sprintf("--secure-port=%d", port),
-		// A loopback address is not a valid endpoint of the kubernetes Service. Nothing uses the
-		// Service.
+		// A loopback address is not a valid endpoint of the kubernetes Service, which nothing uses.
 		"--endpoint-reconciler-type=none",
 		"--service-cluster-ip-range=10.0.0.0/24",
 		"--tls-cert-file=" + filepath.Join(dir, certFile), "--tls-private-key-file=" + filepath.Join(dir, keyFile),
@@ -94,7 +93,6 @@ func (p *Plane) startAPIServer(ctx context.Context) error {
 	return nil
 }
 
-// startControllerManager starts kube-controller-manager.
 func (p *Plane) startControllerManager(ctx context.Context) error {
 	port := process.FreePort()
 	return p.serve(ctx, toolchain.KubeControllerManager, fmt.Sprintf("https://127.0.0.1:%d/healthz", port), nil,

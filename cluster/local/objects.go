@@ -72,20 +72,21 @@ func (p *Plane) Create(ctx context.Context, objects ...client.Object) error {
 	return nil
 }
 
-// retry calls f again while the API server is starting or overloaded.
+// retry calls f until it succeeds or fails permanently. After a timeout, it returns the last
+// transient error.
 func retry(ctx context.Context, f func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
-	var permanent error
-	transient := process.Poll(ctx, func(context.Context) error {
-		err := f()
-		if isTransient(err) {
-			return err
+	var result error
+	if err := process.Poll(ctx, func(context.Context) error {
+		if result = f(); isTransient(result) {
+			return result
 		}
-		permanent = err
-		return nil // This ends the polling.
-	})
-	return errors.Join(transient, permanent)
+		return nil // Success or a permanent error ends the polling.
+	}); err != nil {
+		return err
+	}
+	return result
 }
 
 // isTransient reports whether a request to the API server can succeed later without a change.

@@ -58,8 +58,7 @@ type Plane struct {
 	Logs string
 	// Kubeconfig is the path of the administrator's kubeconfig.
 	Kubeconfig string
-	// Postgres is the PostgreSQL server.
-	Postgres *postgres.Server
+	Postgres   *postgres.Server
 	// OpenBao is the server that has the passwords. The ClusterSecretStore "openbao" reads from it.
 	OpenBao *openbao.Server
 
@@ -99,9 +98,9 @@ func Start(ctx context.Context, o Options) (*Plane, error) {
 		Dir: dir, Logs: filepath.Join(dir, "logs"), Kubeconfig: filepath.Join(dir, "kubeconfig"),
 		options: o, started: time.Now(), bin: bin, processes: map[string]*process.Process{},
 	}
-	sctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
+	startCtx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
-	if err := p.start(sctx); err != nil {
+	if err := p.start(startCtx); err != nil {
 		if !errors.Is(ctx.Err(), context.Canceled) {
 			err = p.Failed(fmt.Errorf("cannot start the control plane: %w", err))
 		}
@@ -111,8 +110,8 @@ func Start(ctx context.Context, o Options) (*Plane, error) {
 	return p, nil
 }
 
-// Failed adds the next step and the folder with the logs to an error. The folder stays when the
-// control plane stops.
+// Failed returns the error with advice to read the logs. It also sets Options.Keep, so that Stop does
+// not remove them.
 func (p *Plane) Failed(err error) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -208,7 +207,7 @@ func (p *Plane) Stop() {
 		wg.Go(p.OpenBao.Stop)
 	}
 	wg.Wait()
-	// After SIGTERM the API server would drain connections for up to a minute.
+	// These two get SIGKILL, because after SIGTERM the API server drains connections for up to a minute.
 	for _, name := range []string{toolchain.KubeAPIServer, toolchain.Etcd} {
 		if proc, ok := p.processes[name]; ok {
 			proc.Kill()

@@ -19,8 +19,8 @@ func (p *Plane) spec(name, tool string, env []string, args ...string) process.Sp
 	}
 }
 
-// run starts a process, and records it so that Stop ends it.
-func (p *Plane) run(s process.Spec) (*process.Process, error) {
+// startProcess starts a process, and records it so that Stop ends it.
+func (p *Plane) startProcess(s process.Spec) (*process.Process, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.stopped {
@@ -35,12 +35,12 @@ func (p *Plane) run(s process.Spec) (*process.Process, error) {
 
 // serve starts a tool under its own name, and waits until its health URL answers.
 func (p *Plane) serve(ctx context.Context, name, health string, env []string, args ...string) error {
-	proc, err := p.run(p.spec(name, name, env, args...))
+	proc, err := p.startProcess(p.spec(name, name, env, args...))
 	if err != nil {
 		return err
 	}
 	check := func(ctx context.Context) error { return process.Probe(ctx, health) }
-	if err := proc.Wait(ctx, p.reporting(name, check)); err != nil {
+	if err := proc.Wait(ctx, p.withProgress(name, check)); err != nil {
 		return err
 	}
 	p.Report("%s is ready", name)
@@ -51,9 +51,10 @@ func (p *Plane) serve(ctx context.Context, name, health string, env []string, ar
 // It does not wait until it is ready.
 func (p *Plane) Restart(name string) error {
 	proc, err := p.kill(name)
-	if err == nil {
-		_, err = p.run(proc.Spec)
+	if err != nil {
+		return err
 	}
+	_, err = p.startProcess(proc.Spec)
 	return err
 }
 
@@ -72,14 +73,14 @@ func (p *Plane) kill(name string) (*process.Process, error) {
 // WaitFor polls a check until it succeeds, and reports what it waits for. When the context ends, it
 // returns the last error of the check.
 func (p *Plane) WaitFor(ctx context.Context, what string, check func(context.Context) error) error {
-	if err := process.Poll(ctx, p.reporting(what, check)); err != nil {
+	if err := process.Poll(ctx, p.withProgress(what, check)); err != nil {
 		return fmt.Errorf("stopped waiting for %s: %w", what, err)
 	}
 	return nil
 }
 
-// reporting returns a check that also reports its error, every 30 seconds.
-func (p *Plane) reporting(what string, check func(context.Context) error) func(context.Context) error {
+// withProgress wraps a check so that it reports its error every 30 seconds.
+func (p *Plane) withProgress(what string, check func(context.Context) error) func(context.Context) error {
 	last := time.Now()
 	return func(ctx context.Context) error {
 		err := check(ctx)

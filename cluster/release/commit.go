@@ -18,15 +18,14 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// beforeFirst replaces the previous tag before the first release. Versions derived from it are
-// lower than v0.1.0 and satisfy the dependencies of the Configurations.
+// beforeFirst is used as the previous tag while the repository has no release. Versions derived from
+// it are lower than v0.1.0 and satisfy the dependencies of the Configurations.
 const beforeFirst = "v0.1.0-0"
 
 // A Commit is the source of a release.
 type Commit struct {
 	// ID is the full hash.
-	ID string
-	// Time of the commit.
+	ID   string
 	Time time.Time
 	// Version of the release.
 	Version string

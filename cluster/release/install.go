@@ -68,16 +68,16 @@ spec:
 // latest version of a dependency, and never update it.
 func Manifests(source, registry, version string, packages []images.Package) (map[string][]byte, error) {
 	out := map[string][]byte{}
-	for _, c := range packages {
-		if c.Kind() != pkgv1.ConfigurationKind {
+	for _, configuration := range packages {
+		if configuration.Kind() != pkgv1.ConfigurationKind {
 			continue
 		}
-		dependencies, err := dependenciesOf(filepath.Join(source, c.Root, "crossplane.yaml"))
+		dependencies, err := dependenciesOf(filepath.Join(source, configuration.Root, "crossplane.yaml"))
 		if err != nil {
 			return nil, err
 		}
 		var manifest []byte
-		if registry != images.Repository { // This comes first, so that Crossplane knows it when it fetches a package.
+		if registry != images.Repository { // The mirror comes first, so that it exists before Crossplane fetches a package.
 			manifest = fmt.Appendf(manifest, mirrorManifest, images.Repository, strings.TrimSuffix(registry, "/"))
 		}
 		for _, f := range installFiles {
@@ -93,7 +93,7 @@ func Manifests(source, registry, version string, packages []images.Package) (map
 		for _, p := range packages {
 			// The packages have their public names, even if they come from a mirror.
 			ref := images.Repository + "/" + p.Name
-			if p.Name != c.Name && !slices.Contains(dependencies, ref) {
+			if needed := p.Name == configuration.Name || slices.Contains(dependencies, ref); !needed {
 				continue
 			}
 			manifest = fmt.Appendf(manifest, packageManifest, p.Kind(), p.ObjectName(), ref+":"+version)
@@ -101,7 +101,7 @@ func Manifests(source, registry, version string, packages []images.Package) (map
 				manifest = fmt.Appendf(manifest, "  runtimeConfigRef:\n    name: %s\n", config)
 			}
 		}
-		out["install"+strings.TrimPrefix(c.Name, "configuration-terdut")+".yaml"] = manifest
+		out["install"+strings.TrimPrefix(configuration.Name, "configuration-terdut")+".yaml"] = manifest
 	}
 	return out, nil
 }

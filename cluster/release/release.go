@@ -41,11 +41,9 @@ type Options struct {
 	// Registry is the host and path from which clusters pull the packages, for example
 	// images.Repository. It changes only the install manifests and functions.yaml.
 	Registry string
-	// Packages to build.
 	Packages []images.Package
 	// Plugin is the kubectl plugin.
-	Plugin images.Package
-	// PluginPlatforms are the platforms of the plugin.
+	Plugin          images.Package
 	PluginPlatforms []v1.Platform
 	// Progress receives a line for each step.
 	Progress io.Writer
@@ -79,7 +77,7 @@ type builder struct {
 	commit Commit
 	// Folders for the files of the commit, for compiled programs, and for the files of the release.
 	checkout, cache, out string
-	// goVersion compiled the programs. compile sets it, and writeProvenance reports it.
+	// goVersion is the compiler's version. compileWithSBOM sets it, and writeProvenance reports it.
 	goVersion string
 	// artifacts are the packages as a registry stores them, by name.
 	artifacts map[string]artifact
@@ -187,36 +185,43 @@ func (o *Options) pluginName(platform v1.Platform) string {
 	return name
 }
 
-// writePackage writes the files of a package, and a bill of materials for each of its programs. It
-// returns what `crossplane xpkg push` would push: the image if there is one file, and otherwise an
-// index of all images.
+// writePackage writes the files of a package. It returns what `crossplane xpkg push` would push: the
+// image if there is one file, and otherwise an index of all images.
 func (b *builder) writePackage(ctx context.Context, p images.Package) (artifact, error) {
+	// A package without a program is the same for all platforms.
+	if p.Main == "" || len(b.Platforms) == 1 {
+		return b.writeImage(ctx, p, b.Platforms[0])
+	}
 	var index v1.ImageIndex = empty.Index
 	for _, platform := range b.Platforms {
-		img, err := b.imageBuilder(platform).WriteFile(ctx, p, b.out)
+		img, err := b.writeImage(ctx, p, platform)
 		if err != nil {
 			return nil, err
-		}
-		file := p.FileName(platform)
-		b.report("%s", file)
-		if p.Main == "" {
-			return img, nil // A package without a program is the same for all platforms.
-		}
-		if _, err := b.compile(ctx, p, platform, strings.TrimSuffix(file, ".xpkg")); err != nil {
-			return nil, err
-		}
-		if len(b.Platforms) == 1 {
-			return img, nil
 		}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &platform}})
 	}
 	return index, nil
 }
 
+// writeImage writes the package file for a platform, and the bill of materials of its program.
+func (b *builder) writeImage(ctx context.Context, p images.Package, platform v1.Platform) (v1.Image, error) {
+	img, err := b.imageBuilder(platform).WriteFile(ctx, p, b.out)
+	if err != nil {
+		return nil, err
+	}
+	file := p.FileName(platform)
+	b.report("%s", file)
+	if p.Main != "" {
+		// WriteFile has compiled the program already. This call adds the bill of materials.
+		_, err = b.compileWithSBOM(ctx, p, platform, strings.TrimSuffix(file, ".xpkg"))
+	}
+	return img, err
+}
+
 // writePlugin writes the kubectl plugin for a platform, and its bill of materials.
 func (b *builder) writePlugin(ctx context.Context, platform v1.Platform) error {
 	file := b.pluginName(platform)
-	bin, err := b.compile(ctx, b.Plugin, platform, file)
+	bin, err := b.compileWithSBOM(ctx, b.Plugin, platform, file)
 	if err != nil {
 		return err
 	}
@@ -228,8 +233,9 @@ func (b *builder) imageBuilder(platform v1.Platform) *images.Builder {
 	return &images.Builder{Source: b.checkout, Cache: b.cache, Platform: platform, Version: b.commit.Version}
 }
 
-// compile compiles a program and returns its path. It writes the bill of materials to file.cdx.json.
-func (b *builder) compile(ctx context.Context, p images.Package, platform v1.Platform, file string) (string, error) {
+// compileWithSBOM compiles a program and returns its path. It writes the bill of materials to the
+// given file name plus ".cdx.json".
+func (b *builder) compileWithSBOM(ctx context.Context, p images.Package, platform v1.Platform, file string) (string, error) {
 	bin, err := b.imageBuilder(platform).Binary(ctx, p)
 	if err != nil {
 		return "", err

@@ -38,7 +38,7 @@ func billOfMaterials(p images.Package, c Commit, info *debug.BuildInfo, sha256 s
 		}
 		components, dependsOn = append(components, o), append(dependsOn, purl)
 	}
-	program := packageURL(info.Main.Path, c.Version) + "?goarch=" + setting(info, "GOARCH") + "&goos=" + setting(info, "GOOS") +
+	programURL := packageURL(info.Main.Path, c.Version) + "?goarch=" + setting(info, "GOARCH") + "&goos=" + setting(info, "GOOS") +
 		"#" + strings.TrimPrefix(info.Path, info.Main.Path+"/")
 	properties := []object{{"name": "cdx:gomod:build:env:GOVERSION", "value": info.GoVersion}}
 	for _, s := range []string{"CGO_ENABLED", "GOARCH", "GOOS"} {
@@ -49,14 +49,14 @@ func billOfMaterials(p images.Package, c Commit, info *debug.BuildInfo, sha256 s
 		"metadata": object{
 			"timestamp": c.Time.Format(time.RFC3339),
 			"component": object{
-				"type": "application", "bom-ref": program, "name": p.Name, "version": c.Version, "purl": program,
+				"type": "application", "bom-ref": programURL, "name": p.Name, "version": c.Version, "purl": programURL,
 				"hashes":     []object{{"alg": "SHA-256", "content": sha256}},
 				"licenses":   []object{{"license": object{"id": "Apache-2.0"}}},
 				"properties": properties,
 			},
 		},
 		"components":   components,
-		"dependencies": []object{{"ref": program, "dependsOn": dependsOn}},
+		"dependencies": []object{{"ref": programURL, "dependsOn": dependsOn}},
 	}, nil
 }
 

@@ -14,7 +14,8 @@ import (
 // PostgreSQL refuses to run as root. If the caller is root, the server runs as another user, who
 // needs access to its files.
 
-// serverUser returns the user that runs the server. It is nil, the current user, unless that is root.
+// serverUser returns the user that runs the server if the caller is root. Otherwise it returns nil,
+// which means the current user.
 func serverUser() (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil
@@ -39,8 +40,8 @@ func (s *Server) chown(path string) error {
 	return os.Chown(path, int(s.user.Uid), int(s.user.Gid))
 }
 
-// allowTraversal lets the server's user enter dir by adding execute permission. It changes only dir
-// and its parents below the system's temporary folder.
+// allowTraversal lets the server's user reach dir by adding execute permission to dir and its parents.
+// It changes a parent only inside the system's temporary folder, and fails if another parent blocks.
 func allowTraversal(dir string) error {
 	if os.Geteuid() != 0 {
 		return nil
@@ -54,7 +55,7 @@ func allowTraversal(dir string) error {
 		if othersCanEnter := fi.Mode()&0o001 != 0; othersCanEnter {
 			continue
 		}
-		if d != dir && !strings.HasPrefix(d, tmp) {
+		if mayChange := d == dir || strings.HasPrefix(d, tmp); !mayChange {
 			return fmt.Errorf("cannot run PostgreSQL in %q: it does not run as root, and other users cannot enter %q", dir, d)
 		}
 		if err := os.Chmod(d, fi.Mode().Perm()|0o011); err != nil {

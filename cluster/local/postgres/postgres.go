@@ -54,17 +54,13 @@ type Options struct {
 // A Server is a running PostgreSQL server.
 type Server struct {
 	// Options of the server. Conf can be changed before Restart.
-	Options Options
-	// Host and HostAddr to connect to.
-	Host, HostAddr string
-	// Port to connect to.
-	Port int
-	// Superuser and its Password.
+	Options             Options
+	Host, HostAddr      string
+	Port                int
 	Superuser, Password string
 	// CABundle is the certificate of the CA in PEM, if TLS is enabled.
 	CABundle []byte
-	// LogFile of the server.
-	LogFile string
+	LogFile  string
 
 	bin  string
 	user *syscall.Credential

@@ -21,7 +21,7 @@ func Poll(ctx context.Context, check func(context.Context) error) error {
 		if err == nil {
 			return nil
 		}
-		if last == nil || ctx.Err() == nil {
+		if interrupted := ctx.Err() != nil; !interrupted || last == nil {
 			last = err
 		}
 		select {

@@ -18,8 +18,8 @@ import (
 	"time"
 )
 
-// StartTimeout ends starts that hang. It is long, because a slow, busy machine needs minutes for each
-// component. Wait reports a process that ends during its start at once.
+// StartTimeout limits the wait for a component to become ready. It is long, because a slow, busy
+// machine needs minutes. A process that crashes is reported at once, see Wait.
 const StartTimeout = 15 * time.Minute
 
 // stopGrace is the time between SIGTERM and SIGKILL.

@@ -52,11 +52,10 @@ func (p *Product) configure(ctx context.Context) error {
 	if err := p.OpenBao.CreateNamespaceRole(ctx, local.KubernetesAuth, install.NamespaceAccess, install.NamespacePolicy); err != nil {
 		return err
 	}
-	server := p.Postgres
 	pg := &postgresqlv1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
-	pg.Spec.Host, pg.Spec.HostAddr, pg.Spec.Port = server.Host, &server.HostAddr, int32(server.Port)
-	if server.Options.TLS {
-		pg.Spec.CABundle = new(string(server.CABundle))
+	pg.Spec.Host, pg.Spec.HostAddr, pg.Spec.Port = p.Postgres.Host, &p.Postgres.HostAddr, int32(p.Postgres.Port)
+	if p.Postgres.Options.TLS {
+		pg.Spec.CABundle = new(string(p.Postgres.CABundle))
 	} else {
 		pg.Spec.SSLMode = postgresqlv1alpha1.SSLDisable
 	}

@@ -61,14 +61,15 @@ func (p *Product) Install(ctx context.Context, s Source) error {
 	if err := p.push(ctx, s); err != nil {
 		return err
 	}
-	return p.install(ctx, s)
+	return p.applyAndWait(ctx, s)
 }
 
 // push builds the packages of a source and pushes them to the registry.
 func (p *Product) push(ctx context.Context, s Source) error {
 	b := images.Local(s.Dir)
 	if s.Version != Version {
-		// Crossplane upgrades a package only if its digest changes, so the programs get the version.
+		// Crossplane upgrades a package only if its digest changes. So any version but the default is
+		// compiled into the programs.
 		b.Version, b.Cache = s.Version, filepath.Join(b.Cache, s.Version)
 	}
 	g, ctx := errgroup.WithContext(ctx)
@@ -84,8 +85,9 @@ func (p *Product) push(ctx context.Context, s Source) error {
 	return g.Wait()
 }
 
-// install applies the install manifest, with the local registry as a mirror, and waits for the packages.
-func (p *Product) install(ctx context.Context, s Source) error {
+// applyAndWait applies the install manifest, with the local registry as a mirror, and waits for the
+// packages and their CRDs.
+func (p *Product) applyAndWait(ctx context.Context, s Source) error {
 	p.Report("installing the packages as %s", s.Version)
 	ctx, cancel := context.WithTimeout(ctx, process.StartTimeout)
 	defer cancel()
@@ -136,8 +138,8 @@ func (p *Product) InstallKubectl(ctx context.Context, progress io.Writer) (strin
 // Dependency returns the name that Crossplane gives to a package that it installs as a dependency.
 func Dependency(pkg string) string { return images.Package{Name: pkg}.ObjectName() }
 
-// checkHealthy returns nil if the active revision of an applied package has its version, is healthy and
-// runs. It also returns nil for objects that are not packages.
+// checkHealthy returns nil if a package of the install manifest is active in the applied version, is
+// healthy and runs. It ignores the other objects of the manifest.
 func (p *Product) checkHealthy(ctx context.Context, applied *unstructured.Unstructured) error {
 	ref, _, _ := unstructured.NestedString(applied.Object, "spec", "package")
 	var pkg pkgv1.Package

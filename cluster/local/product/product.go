@@ -57,21 +57,17 @@ const (
 
 // Options of a product.
 type Options struct {
-	// Plane has the options of the control plane.
 	Plane local.Options
 	// ProviderArgs are additional flags of the provider.
 	ProviderArgs []string
-	// ProviderConfig can change the provider's client configuration. It is called before each
-	// start.
+	// ProviderConfig can change the provider's client configuration. It is called before each start.
 	ProviderConfig func(*rest.Config) error
 	// FunctionArgs are additional flags of the functions.
 	FunctionArgs []string
-	// Flavour to install.
-	Flavour Flavour
+	Flavour      Flavour
 	// Source of the packages. The default is this repository.
 	Source *Source
-	// Bare installs nothing: the control plane is a cluster with Crossplane and External Secrets, and Registry
-	// has the packages.
+	// Bare pushes the packages to the registry, but does not install or configure them.
 	Bare bool
 }
 
@@ -89,7 +85,7 @@ type Product struct {
 	registry *packages.Registry
 	options  Options
 	root     string
-	// manifest is the name of the release's install manifest for the flavour.
+	// manifest is the name of the release's install manifest. SetFlavour sets it.
 	manifest string
 	// stopControllers stops the controllers of Runtime and Servers, and waits for them.
 	stopControllers func()
@@ -128,7 +124,7 @@ func Start(ctx context.Context, o Options) (*Product, error) {
 }
 
 func (p *Product) start(ctx context.Context) error {
-	var standIn string
+	var serverBinary string // The stand-in for the on-call server.
 	g, gctx := errgroup.WithContext(ctx)
 	g.Go(func() (err error) {
 		p.Plane, err = local.Start(gctx, p.options.Plane)
@@ -146,7 +142,7 @@ func (p *Product) start(ctx context.Context) error {
 		if err := p.push(gctx, *p.options.Source); err != nil {
 			return err
 		}
-		standIn, err = images.Local(p.root).Binary(gctx, images.Package{Name: servers.AppName, Main: "test/terdutserver/cmd/terdut-server"})
+		serverBinary, err = images.Local(p.root).Binary(gctx, images.Package{Name: servers.AppName, Main: "test/terdutserver/cmd/terdut-server"})
 		return err
 	})
 	if err := g.Wait(); err != nil {
@@ -158,20 +154,20 @@ func (p *Product) start(ctx context.Context) error {
 	if err := errors.Join(apis.AddToScheme(scheme), pkgv1.SchemeBuilder.AddToScheme(scheme), pkgv1beta1.SchemeBuilder.AddToScheme(scheme)); err != nil {
 		return fmt.Errorf("cannot build scheme: %w", err)
 	}
-	if err := p.startControllers(standIn); err != nil {
+	if err := p.startControllers(serverBinary); err != nil {
 		return err
 	}
 	if p.options.Bare {
 		return nil
 	}
-	if err := p.install(ctx, *p.options.Source); err != nil {
+	if err := p.applyAndWait(ctx, *p.options.Source); err != nil {
 		return err
 	}
 	return p.configure(ctx)
 }
 
 // startControllers starts the controllers that run packages and on-call servers as processes.
-func (p *Product) startControllers(standIn string) error {
+func (p *Product) startControllers(serverBinary string) error {
 	pods := cache.ByObject{Label: labels.SelectorFromSet(labels.Set{"app.kubernetes.io/name": servers.AppName})}
 	mgr, err := manager.New(p.Config(), manager.Options{
 		Scheme:  p.Client.Scheme(),
@@ -191,7 +187,7 @@ func (p *Product) startControllers(standIn string) error {
 		cancel()
 		running.Wait()
 	}
-	if p.Servers, err = servers.Setup(mgr, servers.Options{Binary: standIn, Dir: filepath.Join(p.Dir, "servers"), Logs: p.Logs}); err != nil {
+	if p.Servers, err = servers.Setup(mgr, servers.Options{Binary: serverBinary, Dir: filepath.Join(p.Dir, "servers"), Logs: p.Logs}); err != nil {
 		return err
 	}
 	if p.Runtime, err = packageruntime.Setup(mgr, packageruntime.Options{
@@ -201,7 +197,8 @@ func (p *Product) startControllers(standIn string) error {
 		ProviderKubeconfig: func(ctx context.Context, pkg string) (string, error) {
 			return p.ServiceAccountKubeconfig(ctx, local.SystemNamespace, pkg, p.options.ProviderConfig)
 		},
-		// The proxy resolves the names of on-call servers. Go never uses a proxy for loopback addresses.
+		// The proxy resolves the Service names of on-call servers. Requests to OpenBao and the API server
+		// bypass it, because Go never uses a proxy for loopback addresses.
 		ProviderProxy: p.Servers.ProxyURL().String(),
 		ProviderArgs:  p.options.ProviderArgs,
 		FunctionArgs:  p.options.FunctionArgs,

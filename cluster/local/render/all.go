@@ -60,12 +60,13 @@ func (r *Renderer) All(ctx context.Context, documents []byte) ([]byte, error) {
 	if len(pending) == 0 {
 		return nil, fmt.Errorf("cannot find a Tenant, SecretContract, TerdutServer or TerdutTeam of %s", v1alpha1.SchemeGroupVersion)
 	}
+	// Depth first: each composite resource is followed by its composed resources, which can be composite too.
 	var out []object
 	for len(pending) > 0 {
 		o := pending[0]
 		pending = pending[1:]
 		out = append(out, o)
-		if isComposite(o) { // A composed resource can be a composite resource too.
+		if isComposite(o) {
 			_, composed, err := r.converge(ctx, o, manifests)
 			if err != nil {
 				return nil, fmt.Errorf("cannot render %s %q: %w", o.GetKind(), o.GetName(), err)
@@ -143,25 +144,30 @@ func (r *Renderer) converge(ctx context.Context, xr object, manifests []object) 
 	return nil, nil, fmt.Errorf("the result still changes after %d steps", maxSteps)
 }
 
-// checkReady returns an error if the manifest prevents Ready. It only warns about other causes.
+// checkReady returns an error if a composite resource reports Conflict or Ambiguous, which the author of
+// the manifest must fix. If it is not Ready for another reason, checkReady only prints a warning.
 func (r *Renderer) checkReady(o object) error {
 	xr := composite.Unstructured{Unstructured: *o}
-	cause := xr.GetCondition(v1alpha1.TypeAvailable)
-	if cause.Reason == v1alpha1.ReasonConflict || cause.Reason == v1alpha1.ReasonAmbiguous {
-		return errors.New(cause.Message)
+	available := xr.GetCondition(v1alpha1.TypeAvailable)
+	if available.Reason == v1alpha1.ReasonConflict || available.Reason == v1alpha1.ReasonAmbiguous {
+		return errors.New(available.Message)
 	}
 	if xr.GetCondition(xpv2.TypeReady).Status != corev1.ConditionTrue {
-		_, _ = fmt.Fprintf(r.log, "Warning: %s %q is not Ready, so resources can be missing. %s\n", o.GetKind(), o.GetName(), cause.Message)
+		_, _ = fmt.Fprintf(r.log, "Warning: %s %q is not Ready, so resources can be missing. %s\n", o.GetKind(), o.GetName(), available.Message)
 	}
 	return nil
 }
 
-// databaseOf returns the healthy Tenant or PostgreSQL cluster that a TerdutServer refers to. If the
-// manifests do not have it, it has default settings. For other composite resources it returns nothing.
+// databaseOf returns what the function of a TerdutServer reads about its database, all healthy: a
+// PostgreSQL cluster, or a Tenant with its composed resources. It returns nothing for other kinds.
 func (r *Renderer) databaseOf(ctx context.Context, xr object, manifests []object) ([]object, error) {
+	// The template gives a database with default settings. A manifest of the same name replaces it.
 	database := &unstructured.Unstructured{}
-	if err := execute("database", xr, &database.Object); err != nil || database.Object == nil {
+	if err := execute("database", xr, &database.Object); err != nil {
 		return nil, err
+	}
+	if database.Object == nil {
+		return nil, nil
 	}
 	for _, m := range manifests {
 		if m.GetKind() == database.GetKind() && m.GetNamespace() == database.GetNamespace() && m.GetName() == database.GetName() {

@@ -19,7 +19,7 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/release"
 )
 
-// functionOf has the folder below functions for each composite kind.
+// functionOf maps each composite kind to its function, as the name of a folder in functions/.
 var functionOf = map[string]string{"Tenant": "tenant", "SecretContract": "secretcontract", "TerdutServer": "terdutserver", "TerdutTeam": "terdutserver"}
 
 // A Renderer renders composite resources, one at a time. Its functions run until Close.

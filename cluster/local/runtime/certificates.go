@@ -34,9 +34,9 @@ const (
 	validity = 10 * 365 * 24 * time.Hour
 )
 
-// ensureCertificate creates the TLS Secret of a package, with the name that Crossplane's own runtime
-// uses, and sets that name in the status of the revision. It writes the Secret to a folder as a
-// volume would, and returns the folder.
+// ensureCertificate creates the TLS Secret of a package, named as Crossplane's own runtime names it.
+// It sets that name in pr's status, which the caller must save. It also writes the Secret to a folder,
+// as a volume would, and returns the folder.
 func (r *reconciler) ensureCertificate(ctx context.Context, pr revision) (string, error) {
 	name := pkgv1.GetSecretNameWithSuffix(pr.GetLabels()[pkgv1.LabelParentPackage], pkgv1.TLSServerSecretNameSuffix)
 	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.o.Namespace, Name: *name}}

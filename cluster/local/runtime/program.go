@@ -39,8 +39,8 @@ func fetch(ctx context.Context, ref, dir string) ([]string, error) {
 	return append([]string{program}, command[1:]...), nil
 }
 
-// extract writes a file of an image to an executable file.
-func extract(img v1.Image, file, path string) error {
+// extract copies a file of an image to the destination, and makes it executable.
+func extract(img v1.Image, file, destination string) error {
 	rc := mutate.Extract(img)
 	defer rc.Close() // It is only read.
 	tr := tar.NewReader(rc)
@@ -59,6 +59,6 @@ func extract(img v1.Image, file, path string) error {
 		if err != nil {
 			return err
 		}
-		return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, content, 0o755))
+		return errors.Join(os.MkdirAll(filepath.Dir(destination), 0o755), os.WriteFile(destination, content, 0o755))
 	}
 }

@@ -31,9 +31,8 @@ import (
 const (
 	// readyTimeout bounds how long a function takes to listen.
 	readyTimeout = time.Minute
-	// newPortsBackOff is the back-off from which a restarted process gets new ports, because the cause
-	// of its crashes may be that another process uses one. Before that it keeps its ports, as behind a
-	// Service, because Crossplane may be connecting to them.
+	// A restarted process keeps its ports, because Crossplane may be connecting to them. When its
+	// back-off reaches newPortsBackOff, it gets new ones: it may be crashing because a port is in use.
 	newPortsBackOff = 16 * time.Second
 )
 
@@ -65,9 +64,9 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 	before, _ := pr.DeepCopyObject().(revision)
 	status := conditions.ObservedGenerationPropagationManager{}.For(pr)
-	err = r.ensure(ctx, pr)
-	if err != nil {
-		status.MarkConditions(pkgv1.RuntimeUnhealthy().WithMessage(err.Error()))
+	runErr := r.runRevision(ctx, pr)
+	if runErr != nil {
+		status.MarkConditions(pkgv1.RuntimeUnhealthy().WithMessage(runErr.Error()))
 	} else {
 		status.MarkConditions(pkgv1.RuntimeHealthy(), pkgv1.RuntimeActive())
 	}
@@ -78,7 +77,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 			return reconcile.Result{}, fmt.Errorf("cannot update status of package revision: %w", err)
 		}
 	}
-	return reconcile.Result{}, err
+	return reconcile.Result{}, runErr
 }
 
 // remove stops the process of a revision, if it has one.
@@ -93,29 +92,17 @@ func (r *reconciler) remove(revisionName string) {
 	}
 }
 
-// ensure starts the process of a revision unless it is running. If it cannot start yet, the error
-// says why.
-func (r *reconciler) ensure(ctx context.Context, pr revision) error {
+// runRevision makes sure that a revision has a certificate and a running process. It sets the name of
+// the TLS Secret and a function's endpoint in pr's status, which the caller must save.
+func (r *reconciler) runRevision(ctx context.Context, pr revision) error {
 	// Crossplane installs the package's objects only after the revision names its certificate.
 	certDir, err := r.ensureCertificate(ctx, pr)
 	if err != nil {
 		return fmt.Errorf("cannot create TLS Secret: %w", err)
 	}
-	r.mu.Lock()
-	inst, exists := r.instances[pr.GetName()]
-	r.mu.Unlock()
-	if !exists || inst.proc.Ended() {
-		if pr.GetCondition(pkgv1.TypeRevisionHealthy).Status != corev1.ConditionTrue {
-			return errors.New("the package's objects are not installed yet")
-		}
-		if !exists {
-			if inst, err = r.newInstance(ctx, pr); err != nil {
-				return err
-			}
-		}
-		if inst, err = r.start(ctx, inst, pr, certDir); err != nil {
-			return err
-		}
+	inst, err := r.ensureProcess(ctx, pr, certDir)
+	if err != nil {
+		return err
 	}
 	f, ok := pr.(*pkgv1.FunctionRevision)
 	if !ok {
@@ -125,6 +112,25 @@ func (r *reconciler) ensure(ctx context.Context, pr revision) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	return inst.proc.WaitForPort(ctx, inst.Address)
+}
+
+// ensureProcess returns the instance of a revision. It starts the process unless it is running.
+func (r *reconciler) ensureProcess(ctx context.Context, pr revision, certDir string) (inst Instance, err error) {
+	r.mu.Lock()
+	inst, exists := r.instances[pr.GetName()]
+	r.mu.Unlock()
+	if exists && !inst.proc.Ended() {
+		return inst, nil
+	}
+	if pr.GetCondition(pkgv1.TypeRevisionHealthy).Status != corev1.ConditionTrue {
+		return Instance{}, errors.New("the package's objects are not installed yet")
+	}
+	if !exists {
+		if inst, err = r.newInstance(ctx, pr); err != nil {
+			return Instance{}, err
+		}
+	}
+	return r.start(ctx, inst, pr, certDir)
 }
 
 // newInstance extracts the program of a revision, and returns an instance without a process.
@@ -144,7 +150,7 @@ func (r *reconciler) start(ctx context.Context, inst Instance, pr revision, cert
 	if r.backOff.IsInBackOffSinceUpdate(inst.Revision, r.backOff.Clock.Now()) {
 		return inst, fmt.Errorf("the process has ended and will restart, see %s", inst.LogFile)
 	}
-	r.backOff.Next(inst.Revision, r.backOff.Clock.Now())
+	r.backOff.Next(inst.Revision, r.backOff.Clock.Now()) // Each start extends the back-off for the next one.
 	if firstStart := inst.proc == nil; firstStart || r.backOff.Get(inst.Revision) >= newPortsBackOff {
 		inst.MetricsAddress, inst.HealthAddress, inst.Address = process.FreeAddress(), process.FreeAddress(), process.FreeAddress()
 	}

@@ -31,8 +31,7 @@ type Options struct {
 	Dir string
 	// Logs is the folder with one log file for each package.
 	Logs string
-	// ProviderKubeconfig returns the path of a provider's kubeconfig. It is called before each
-	// start.
+	// ProviderKubeconfig returns the path of a provider's kubeconfig. It is called before each start.
 	ProviderKubeconfig func(ctx context.Context, pkg string) (string, error)
 	// ProviderProxy is the URL of the HTTP proxy of providers.
 	ProviderProxy string
@@ -59,6 +58,7 @@ func Setup(mgr ctrl.Manager, o Options) (*Runtime, error) {
 		func() revision { return &pkgv1.FunctionRevision{} },
 	} {
 		rec := &reconciler{Runtime: r, newRevision: newRevision, client: mgr.GetClient()}
+		// This source has no events. It only passes the controller's queue to the reconciler.
 		setQueue := source.Func(func(_ context.Context, q queue) error {
 			rec.queue = q
 			return nil

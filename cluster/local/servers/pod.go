@@ -28,10 +28,10 @@ const (
 	probeTimeout = 3 * time.Second
 )
 
-// A pod is the local process that replaces the container of an on-call server. This file does the
+// A container is the local process that runs the on-call server of a Pod. This file does the
 // work of the kubelet for it: environment, Secret volumes, readiness probe and Pod status.
-type pod struct {
-	uid              types.UID
+type container struct {
+	podUID           types.UID
 	proc             *process.Process
 	address, control string // Host and port of the server, and of the API with which tests control it.
 	dir              string
@@ -39,98 +39,98 @@ type pod struct {
 }
 
 // runs reports whether the process is alive and belongs to this Pod, not to an earlier one of its name.
-func (p *pod) runs(kubePod *corev1.Pod) bool { return kubePod.UID == p.uid && !p.proc.Ended() }
+func (c *container) runs(pod *corev1.Pod) bool { return pod.UID == c.podUID && !c.proc.Ended() }
 
-func (p *pod) stop() {
-	p.ready.Store(false)
-	p.proc.Stop()
-	_ = os.RemoveAll(p.dir)
+func (c *container) stop() {
+	c.ready.Store(false)
+	c.proc.Stop()
+	_ = os.RemoveAll(c.dir)
 }
 
 // Reconcile runs the server of a Pod and reports its health.
 func (s *Servers) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	kubePod := &corev1.Pod{}
-	err := s.client.Get(ctx, req.NamespacedName, kubePod)
+	pod := &corev1.Pod{}
+	err := s.client.Get(ctx, req.NamespacedName, pod)
 	if client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, fmt.Errorf("cannot get Pod: %w", err)
 	}
-	deleted := kerrors.IsNotFound(err) || kubePod.DeletionTimestamp != nil
+	deleted := kerrors.IsNotFound(err) || pod.DeletionTimestamp != nil
 
 	s.mu.Lock()
-	p := s.pods[req.NamespacedName]
+	c := s.containers[req.NamespacedName]
 	s.mu.Unlock()
-	if p != nil && (deleted || !p.runs(kubePod)) {
+	if c != nil && (deleted || !c.runs(pod)) {
 		s.mu.Lock()
-		delete(s.pods, req.NamespacedName)
+		delete(s.containers, req.NamespacedName)
 		s.mu.Unlock()
-		p.stop()
-		p = nil
+		c.stop()
+		c = nil
 	}
 	if deleted {
 		return reconcile.Result{}, nil
 	}
-	if p == nil {
-		if p, err = s.start(ctx, kubePod); err != nil {
-			return s.report(ctx, kubePod, err)
+	if c == nil {
+		if c, err = s.start(ctx, pod); err != nil {
+			return s.updateStatus(ctx, pod, err)
 		}
 		s.mu.Lock()
-		s.pods[req.NamespacedName] = p
+		s.containers[req.NamespacedName] = c
 		s.mu.Unlock()
 	}
 
 	probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	problem := process.Probe(probeCtx, "http://"+p.address+"/healthz")
-	p.ready.Store(problem == nil)
-	return s.report(ctx, kubePod, problem)
+	problem := process.Probe(probeCtx, "http://"+c.address+"/healthz")
+	c.ready.Store(problem == nil)
+	return s.updateStatus(ctx, pod, problem)
 }
 
 // start starts the server of a Pod. It fails until all Secrets and ConfigMaps of the Pod exist.
-func (s *Servers) start(ctx context.Context, kubePod *corev1.Pod) (_ *pod, err error) {
-	dir := filepath.Join(s.o.Dir, string(kubePod.UID))
+func (s *Servers) start(ctx context.Context, pod *corev1.Pod) (_ *container, err error) {
+	dir := filepath.Join(s.o.Dir, string(pod.UID))
 	defer func() {
 		if err != nil {
 			_ = os.RemoveAll(dir) // It can contain Secrets.
 		}
 	}()
-	env, err := s.environment(ctx, kubePod, dir)
+	env, err := s.environment(ctx, pod, dir)
 	if err != nil {
 		return nil, err
 	}
-	p := &pod{uid: kubePod.UID, dir: dir, address: process.FreeAddress(), control: process.FreeAddress()}
+	c := &container{podUID: pod.UID, dir: dir, address: process.FreeAddress(), control: process.FreeAddress()}
 	// All processes share one IP address, so these variables override the port in the Pod's spec.
-	env = append(env, "TERDUT_LISTEN_ADDR="+p.address, "TERDUT_CONTROL_ADDR="+p.control)
-	p.proc, err = process.Start(process.Spec{
-		Name: kubePod.Name, Path: s.o.Binary, Env: env, Dir: dir, LogFile: filepath.Join(s.o.Logs, AppName+"-"+kubePod.Namespace+"-"+kubePod.Name+".log"),
+	env = append(env, "TERDUT_LISTEN_ADDR="+c.address, "TERDUT_CONTROL_ADDR="+c.control)
+	c.proc, err = process.Start(process.Spec{
+		Name: pod.Name, Path: s.o.Binary, Env: env, Dir: dir, LogFile: filepath.Join(s.o.Logs, AppName+"-"+pod.Namespace+"-"+pod.Name+".log"),
 	})
-	return p, err
+	return c, err
 }
 
 // environment returns the variables of a Pod's container, and writes the volumes with Secrets to a
-// folder. Variables that contain the path of a file in a volume are adjusted.
-func (s *Servers) environment(ctx context.Context, kubePod *corev1.Pod, dir string) ([]string, error) {
+// folder. If a variable names a file in such a volume, it gets the local path of that file.
+func (s *Servers) environment(ctx context.Context, pod *corev1.Pod, dir string) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("cannot create folder of Pod: %w", err)
 	}
-	c := kubePod.Spec.Containers[0]
-	folders := map[string]string{} // By mount path.
-	for _, v := range kubePod.Spec.Volumes {
+	spec := pod.Spec.Containers[0]
+	folders := map[string]string{} // The local folder of each mount path.
+	for _, v := range pod.Spec.Volumes {
 		if v.Secret == nil {
 			continue
 		}
 		folder := filepath.Join(dir, v.Name)
-		if err := s.mount(ctx, client.ObjectKey{Namespace: kubePod.Namespace, Name: v.Secret.SecretName}, v.Secret.Items, folder); err != nil {
+		if err := s.mount(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: v.Secret.SecretName}, v.Secret.Items, folder); err != nil {
 			return nil, err
 		}
-		for _, m := range c.VolumeMounts {
+		for _, m := range spec.VolumeMounts {
 			if m.Name == v.Name {
 				folders[strings.TrimRight(m.MountPath, "/")] = folder
 			}
 		}
 	}
 	var env []string
-	for _, e := range c.Env {
-		v, err := s.value(ctx, kubePod.Namespace, e)
+	for _, e := range spec.Env {
+		v, err := s.value(ctx, pod.Namespace, e)
 		if err != nil {
 			return nil, err
 		}
@@ -144,7 +144,6 @@ func (s *Servers) environment(ctx context.Context, kubePod *corev1.Pod, dir stri
 	return env, nil
 }
 
-// value returns the value of a variable.
 func (s *Servers) value(ctx context.Context, namespace string, e corev1.EnvVar) (string, error) {
 	switch from := e.ValueFrom; {
 	case from == nil:
@@ -189,25 +188,26 @@ func (s *Servers) mount(ctx context.Context, name client.ObjectKey, items []core
 	return process.WriteFiles(dir, files)
 }
 
-// report sets the status of a Pod like a kubelet, and schedules the next probe. The problem is nil if
-// the Pod is ready.
-func (s *Servers) report(ctx context.Context, kubePod *corev1.Pod, problem error) (reconcile.Result, error) {
+// updateStatus sets the status of a Pod like a kubelet, and schedules the next probe. The problem is
+// nil if the Pod is ready.
+func (s *Servers) updateStatus(ctx context.Context, pod *corev1.Pod, problem error) (reconcile.Result, error) {
 	ready := corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}
 	next := reconcile.Result{RequeueAfter: probePeriod}
 	if problem != nil {
 		ready.Status, ready.Message = corev1.ConditionFalse, problem.Error()
 		next.RequeueAfter = retryPeriod
 	}
-	if slices.ContainsFunc(kubePod.Status.Conditions, func(c corev1.PodCondition) bool {
+	upToDate := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == ready.Type && c.Status == ready.Status && c.Message == ready.Message
-	}) {
+	})
+	if upToDate {
 		return next, nil
 	}
 	containersReady := ready
 	containersReady.Type = corev1.ContainersReady
-	patch := client.MergeFrom(kubePod.DeepCopy())
-	kubePod.Status.Phase, kubePod.Status.Conditions = corev1.PodRunning, []corev1.PodCondition{containersReady, ready}
-	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: kubePod.CreationTimestamp}}
-	kubePod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: kubePod.Spec.Containers[0].Name, Ready: problem == nil, State: running}}
-	return next, client.IgnoreNotFound(s.client.Status().Patch(ctx, kubePod, patch))
+	patch := client.MergeFrom(pod.DeepCopy())
+	pod.Status.Phase, pod.Status.Conditions = corev1.PodRunning, []corev1.PodCondition{containersReady, ready}
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: pod.CreationTimestamp}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, Ready: problem == nil, State: running}}
+	return next, client.IgnoreNotFound(s.client.Status().Patch(ctx, pod, patch))
 }

@@ -44,8 +44,8 @@ type Servers struct {
 	client client.Client
 	proxy  *httptest.Server
 
-	mu   sync.Mutex
-	pods map[types.NamespacedName]*pod
+	mu         sync.Mutex
+	containers map[types.NamespacedName]*container // By name of the Pod.
 	// requests counts the requests of the proxy, for round-robin load balancing.
 	requests int
 }
@@ -53,7 +53,7 @@ type Servers struct {
 // Setup adds the controller to a manager and starts the proxy. The manager's cache must have only the
 // Pods of on-call servers.
 func Setup(mgr ctrl.Manager, o Options) (*Servers, error) {
-	s := &Servers{o: o, client: mgr.GetClient(), pods: map[types.NamespacedName]*pod{}}
+	s := &Servers{o: o, client: mgr.GetClient(), containers: map[types.NamespacedName]*container{}}
 	s.proxy = httptest.NewServer(s.handler())
 	return s, ctrl.NewControllerManagedBy(mgr).Named("on-call-servers").For(&corev1.Pod{}).Complete(s)
 }
@@ -62,24 +62,25 @@ func Setup(mgr ctrl.Manager, o Options) (*Servers, error) {
 func (s *Servers) Stop() {
 	_ = s.proxy.Config.Close() // It does not wait for open requests.
 	s.mu.Lock()
-	all := s.pods
-	s.pods = nil
+	all := s.containers
+	s.containers = nil
 	s.mu.Unlock()
 	var wg sync.WaitGroup
-	for _, p := range all {
-		wg.Go(p.stop)
+	for _, c := range all {
+		wg.Go(c.stop)
 	}
 	wg.Wait()
 }
 
-// ProxyURL returns the URL of the forward proxy. It forwards requests for other hosts unchanged.
+// ProxyURL returns the URL of the forward proxy. It forwards a request unchanged if its host is not
+// a Service.
 func (s *Servers) ProxyURL() *url.URL {
 	return &url.URL{Scheme: "http", Host: s.proxy.Listener.Addr().String()}
 }
 
 // An Instance is a running server.
 type Instance struct {
-	// URL of the server, and Control of the stand-in's control API, see test/terdutserver.
+	// URL is the server's API. Control is the URL with which tests control it, see test/terdutserver.
 	URL, Control string
 }
 
@@ -97,8 +98,8 @@ func (s *Servers) Instances(ctx context.Context, service types.NamespacedName) (
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range l.Items {
-		if p := s.pods[client.ObjectKeyFromObject(&l.Items[i])]; p != nil && p.ready.Load() {
-			out = append(out, Instance{URL: "http://" + p.address, Control: "http://" + p.control})
+		if c := s.containers[client.ObjectKeyFromObject(&l.Items[i])]; c != nil && c.ready.Load() {
+			out = append(out, Instance{URL: "http://" + c.address, Control: "http://" + c.control})
 		}
 	}
 	return out, nil

@@ -60,7 +60,7 @@ func TestServers(t *testing.T) {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "ops", Name: "db"}, Data: map[string][]byte{"key": []byte("value")}}
 	kube := fake.NewClientBuilder().WithObjects(o, service, secret).WithStatusSubresource(o).Build()
 	dir := t.TempDir()
-	s := &Servers{client: kube, o: Options{Binary: os.Args[0], Dir: dir, Logs: dir}, pods: map[types.NamespacedName]*pod{}}
+	s := &Servers{client: kube, o: Options{Binary: os.Args[0], Dir: dir, Logs: dir}, containers: map[types.NamespacedName]*container{}}
 	proxy := httptest.NewServer(s.handler())
 	t.Cleanup(proxy.Close)
 	proxyURL, err := url.Parse(proxy.URL)

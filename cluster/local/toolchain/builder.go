@@ -18,9 +18,10 @@ import (
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
 
-// A builder builds tools of the modules below a folder into a cache.
+// A builder builds tools into a cache folder. A tool module is a Go module that pins the versions of
+// some tools.
 type builder struct {
-	modules  string
+	modules  string // The folder with the tool modules.
 	cache    string
 	progress io.Writer
 }
@@ -34,18 +35,19 @@ func (b builder) ensure(ctx context.Context, tools map[string]tool, names []stri
 	return paths, run(ctx, b.progress, steps)
 }
 
-// plan returns the path of each named tool, and the steps that build the missing ones. There is one
-// step for each tool module, because the tools of a module share most packages.
+// plan returns the path of each named tool, and the steps that build the missing ones. It installs tools
+// from conda-forge itself, without a step. The tools of a module share most code, so they share a step.
 func (b builder) plan(ctx context.Context, tools map[string]tool, names []string) (map[string]string, []step, error) {
 	paths := make(map[string]string, len(names))
-	missing := map[string][]string{}
-	var modules []string
+	missing := map[string][]string{} // The tools to build, by module.
+	var moduleOrder []string         // The keys of missing, in the order of names.
 	for _, name := range names {
 		t, ok := tools[name]
 		if !ok {
 			return nil, nil, fmt.Errorf("cannot build %q: there is no such tool", name)
 		}
-		if paths[name] = b.prebuilt(ctx, t); paths[name] != "" {
+		if path, ok := b.findOrInstall(ctx, t); ok {
+			paths[name] = path
 			continue
 		}
 		hash, err := b.hash(ctx, t)
@@ -54,14 +56,14 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 		}
 		paths[name] = filepath.Join(b.cache, hash, name)
 		if !exists(paths[name]) {
-			if missing[t.module] == nil {
-				modules = append(modules, t.module)
+			if !slices.Contains(moduleOrder, t.module) {
+				moduleOrder = append(moduleOrder, t.module)
 			}
 			missing[t.module] = append(missing[t.module], name)
 		}
 	}
-	steps := make([]step, 0, len(modules))
-	for _, m := range modules {
+	steps := make([]step, 0, len(moduleOrder))
+	for _, m := range moduleOrder {
 		s := step{name: strings.Join(missing[m], ", ")}
 		for _, name := range missing[m] {
 			s.cost += tools[name].cost
@@ -72,26 +74,28 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 	return paths, steps, nil
 }
 
-// prebuilt returns the path of a tool that is installed or comes from conda-forge, or "".
-func (b builder) prebuilt(ctx context.Context, t tool) string {
+// findOrInstall returns the path of a tool that this machine has, or installs the tool from
+// conda-forge. It returns false if the tool must be built.
+func (b builder) findOrInstall(ctx context.Context, t tool) (string, bool) {
 	for _, p := range t.installed {
 		if path := p.find(ctx); path != "" {
 			_, _ = fmt.Fprintf(b.progress, "Using the installed %s\n", path)
-			return path
+			return path, true
 		}
 	}
 	if t.conda == "" || !HasConda() {
-		return ""
+		return "", false
 	}
 	dir := filepath.Join(b.cache, strings.ReplaceAll(t.conda, "=", "-"))
 	if err := InstallOnce(ctx, dir, func() error {
 		_, _ = fmt.Fprintf(b.progress, "Installing %s from conda-forge\n", t.conda)
 		return Conda(ctx, dir, t.conda)
 	}); err != nil {
-		_, _ = fmt.Fprintln(b.progress, err) // A build is the next source.
-		return ""
+		_, _ = fmt.Fprintln(b.progress, err) // This is not fatal, because the tool can be built.
+		return "", false
 	}
-	return filepath.Join(dir, "bin", t.installed[len(t.installed)-1].name)
+	condaProgram := t.installed[len(t.installed)-1]
+	return filepath.Join(dir, "bin", condaProgram.name), true
 }
 
 // hash returns a hash of everything that changes the tools of a module.
@@ -130,7 +134,7 @@ func (b builder) hash(ctx context.Context, t tool) (string, error) {
 // build builds tools of one module. It skips tools that another process built while this one
 // waited.
 func (b builder) build(ctx context.Context, tools map[string]tool, paths map[string]string, names []string) error {
-	folder := filepath.Dir(paths[names[0]])
+	folder := filepath.Dir(paths[names[0]]) // The tools of a module share one cache folder.
 	unlock, err := lock(ctx, filepath.Join(folder, ".lock"))
 	if err != nil {
 		return err
@@ -140,19 +144,19 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 		return nil
 	}
 
-	built, err := os.MkdirTemp(folder, "new")
+	tmp, err := os.MkdirTemp(folder, "new")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(built) // Best-effort cleanup.
-	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", linkFlags, "-o", built}
+	defer os.RemoveAll(tmp) // Best-effort cleanup.
+	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", linkFlags, "-o", tmp}
 	for _, name := range names {
 		args = append(args, tools[name].pkg)
 	}
 	t := tools[names[0]]
 	dir := filepath.Join(b.modules, t.module)
-	if t.omit != nil {
-		source := filepath.Join(built, "source")
+	if t.omit != nil { // Build from a copy of the module without the omitted files.
+		source := filepath.Join(tmp, "source")
 		if err := t.omit.prepare(ctx, dir, source); err != nil {
 			return err
 		}
@@ -162,7 +166,7 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 		return err
 	}
 	for _, name := range names {
-		if err := os.Rename(filepath.Join(built, cmp.Or(tools[name].output, name)), paths[name]); err != nil {
+		if err := os.Rename(filepath.Join(tmp, cmp.Or(tools[name].output, name)), paths[name]); err != nil {
 			return err
 		}
 	}

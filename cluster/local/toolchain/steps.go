@@ -22,33 +22,41 @@ type step struct {
 // run runs the steps in order. It reports the current step, its duration and the estimated
 // remaining time.
 func run(ctx context.Context, progress io.Writer, steps []step) error {
-	var left, spent, expected time.Duration
+	var e estimate
 	for _, s := range steps {
-		left += s.cost
+		e.unfinishedCost += s.cost
 	}
 	for i, s := range steps {
 		start := time.Now()
 		report := func() {
 			elapsed := time.Since(start).Round(time.Second)
-			_, _ = fmt.Fprintf(progress, "[%d/%d] %s: %s so far%s\n", i+1, len(steps), s.name, elapsed, remaining(left, spent, expected, elapsed))
+			_, _ = fmt.Fprintf(progress, "[%d/%d] %s: %s so far%s\n", i+1, len(steps), s.name, elapsed, e.remaining(elapsed))
 		}
-		_, _ = fmt.Fprintf(progress, "[%d/%d] building %s%s\n", i+1, len(steps), s.name, remaining(left, spent, expected, 0))
+		_, _ = fmt.Fprintf(progress, "[%d/%d] building %s%s\n", i+1, len(steps), s.name, e.remaining(0))
 		if err := s.runReporting(ctx, report); err != nil {
 			return fmt.Errorf("cannot build %s: %w", s.name, err)
 		}
 		elapsed := time.Since(start)
-		left, spent, expected = left-s.cost, spent+elapsed, expected+s.cost
+		e.unfinishedCost -= s.cost
+		e.finishedCost += s.cost
+		e.spent += elapsed
 		_, _ = fmt.Fprintf(progress, "[%d/%d] %s: done in %s\n", i+1, len(steps), s.name, elapsed.Round(time.Second))
 	}
 	return nil
 }
 
-// remaining formats the estimated remaining time, or returns "" below a minute. left and expected
-// are the costs of the unfinished and the finished steps. spent is how long the finished steps
-// really took, and elapsed how long the current one has run.
-func remaining(left, spent, expected, elapsed time.Duration) string {
-	if expected > 0 {
-		left = time.Duration(float64(left) * float64(spent) / float64(expected))
+// An estimate predicts the remaining time from the costs of the steps and the speed of this machine.
+type estimate struct {
+	unfinishedCost, finishedCost time.Duration
+	spent                        time.Duration // How long the finished steps really took.
+}
+
+// remaining formats the remaining time, or returns "" below a minute. elapsed is how long the current
+// step has run.
+func (e estimate) remaining(elapsed time.Duration) string {
+	left := e.unfinishedCost
+	if e.finishedCost > 0 {
+		left = time.Duration(float64(left) * float64(e.spent) / float64(e.finishedCost))
 	}
 	if left -= elapsed; left < time.Minute {
 		return ""

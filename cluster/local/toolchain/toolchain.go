@@ -1,8 +1,9 @@
 // Package toolchain provides the programs of the local control plane. It uses a program of this machine
 // if its version is supported, then a package of conda-forge, and otherwise builds it from Go modules.
 //
-// It rebuilds a tool only if its tool module, the link flags, the Go version or the platform
-// change. If several processes need the same tool, one builds it and the others wait.
+// Each tool is built from a tool module: a Go module in cluster/tools that pins its version. A tool is
+// rebuilt only if that module, the link flags, the Go version or the platform change. If several
+// processes need the same tool, one builds it and the others wait.
 package toolchain
 
 import (
@@ -52,16 +53,16 @@ func Prepare(ctx context.Context, progress io.Writer) error {
 	}
 	// The product comes first, so that a mistake in it is reported before the long builds.
 	product := step{name: "the product", cost: productCost, run: func(ctx context.Context) error {
-		// This compiles the packages without linking the programs, which would take 20 seconds each
-		// time.
-		_, err := goCommand(ctx, filepath.Join(b.modules, "..", ".."), append([]string{"list", "-export", "-f={{.Name}}"}, programs...)...)
+		// "go list -export" compiles the packages but skips linking, which would take 20 seconds.
+		root := filepath.Join(b.modules, "..", "..")
+		_, err := goCommand(ctx, root, append([]string{"list", "-export", "-f={{.Name}}"}, programs...)...)
 		return err
 	}}
 	return run(ctx, progress, append([]step{product}, steps...))
 }
 
-// programs are the packages of this repository that a started control plane runs. Compiled together, they
-// are compiled once.
+// programs are the packages of this repository that a started control plane runs. One go command
+// compiles them all, so that their common dependencies are compiled once.
 var programs = []string{"./cmd/provider", "./functions/...", "./test/terdutserver/...", "./cluster/local/cmd/run"}
 
 // productCost is how long the programs take to compile on two cores with an empty cache.

@@ -17,12 +17,12 @@ const (
 // Plane lists the tools of a control plane.
 var Plane = []string{Etcd, KubeAPIServer, KubeControllerManager, Crossplane, KVServer, ExternalSecrets}
 
-// A tool is a program of another project. It has up to three sources, which are tried in the order
-// of the fields.
+// A tool is a program of another project. Its sources are tried in this order: installed, conda, and a
+// build from module.
 type tool struct {
 	// installed lists the programs that serve as this tool if the machine has one of them.
 	installed []program
-	// conda is the package of conda-forge, as NAME=VERSION. It contains the last program of the list.
+	// conda is the package of conda-forge, as NAME=VERSION. It provides the last program in installed.
 	conda string
 	// module is the folder below cluster/tools with the go.mod from which the tool is built.
 	module string
@@ -64,7 +64,8 @@ var tools = map[string]tool{
 		conda:     "kubernetes-client=" + condaKubernetes,
 		module:    "kubernetes", pkg: "k8s.io/kubernetes/cmd/kubectl", cost: 40 * time.Second,
 	},
-	// The Crossplane CLI has the same name, but prints no version for this flag.
+	// The Crossplane CLI is also named crossplane. It is not mistaken for this tool, because it prints
+	// no version for --version.
 	Crossplane: {
 		installed: []program{{name: "crossplane", args: "--version", oldest: version{2, 4}}},
 		module:    "kubernetes", pkg: CrossplaneModule + "/cmd/crossplane", cost: 90 * time.Second,
@@ -74,14 +75,14 @@ var tools = map[string]tool{
 		conda:     "vault=" + condaVault,
 		module:    "openbao", pkg: ".", output: "openbao", cost: 2 * time.Minute,
 	},
-	// External Secrets has no flag that prints its version.
+	// External Secrets has no flag that prints its version, so any installed version is accepted.
 	ExternalSecrets: {
 		installed: []program{{name: "external-secrets", args: "--help"}},
 		module:    "externalsecrets", pkg: ".", output: "externalsecrets", cost: time.Minute,
 		omit: &omission{module: ExternalSecretsModule, files: []string{
 			// These import the SDKs of all clouds, which take minutes to build.
 			"pkg/generator/register/register.go", "pkg/provider/register/register.go",
-			// The webhook needs older Kubernetes libraries than the other tools, and so a second build of them.
+			// The webhook needs older Kubernetes libraries than the other tools, which would be compiled too.
 			"cmd/controller/webhook.go", "apis/externalsecrets/v1/externalsecret_webhook.go", "apis/externalsecrets/v1/secretstore_webhook.go",
 		}},
 	},

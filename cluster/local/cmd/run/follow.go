@@ -63,7 +63,7 @@ func follow(ctx context.Context, p *product.Product, e example, timeout time.Dur
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	start, shown := time.Now(), map[string]bool{}
-	show := func(step string) {
+	showOnce := func(step string) {
 		if !shown[step] {
 			shown[step] = true
 			fmt.Printf("  %-28s %s\n", e.gvk.Kind+" "+e.namespace+"/"+e.name, step)
@@ -77,16 +77,16 @@ func follow(ctx context.Context, p *product.Product, e example, timeout time.Dur
 		}
 		for _, name := range e.conditions {
 			if c := o.GetCondition(xpv2.ConditionType(name)); c.Status == corev1.ConditionTrue {
-				show(name)
+				showOnce(name)
 			} else if c.Reason != "" && time.Since(start) > quietPeriod {
-				show(fmt.Sprintf("waits for %s: %s: %s", name, c.Reason, c.Message))
+				showOnce(fmt.Sprintf("waits for %s: %s: %s", name, c.Reason, c.Message))
 			}
 		}
 		generation, _, _ := unstructured.NestedInt64(o.Object, "status", "observedGeneration")
 		if ready := o.GetCondition(xpv2.TypeReady); ready.Status != corev1.ConditionTrue || generation != o.GetGeneration() {
 			return fmt.Errorf("it is not Ready: %s", ready.Message)
 		}
-		show("Ready")
+		showOnce("Ready")
 		return nil
 	})
 }

@@ -52,34 +52,34 @@ text { font: 14px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 // render returns an animated SVG of a terminal. Commands are typed, and long waits are shortened.
 func render(steps []step) []byte {
 	var lines strings.Builder
-	top, now := margin, 0.5 // The upper edge of the next line, and when it appears.
+	top, delay := margin, 0.5 // The upper edge of the next line, and the seconds until it appears.
 	add := func(text, class string) {
 		for _, line := range wrap(text) {
 			chars := len([]rune(line))
-			width := float64(chars) * charWidth // As textLength, it is the same in every font.
+			width := float64(chars) * charWidth // The attribute textLength enforces this width in every font.
 			if chars > 0 {
 				fmt.Fprintf(&lines, `<text class="line %s" x="%d" y="%d" textLength="%.1f"
  xml:space="preserve" style="animation-delay:%.2fs">%s</text>
-`, class, margin, top+lineHeight-5, width, now, html.EscapeString(line))
+`, class, margin, top+lineHeight-5, width, delay, html.EscapeString(line))
 			}
 			if class == "command" { // Commands are typed, and output appears at once.
 				typing := float64(chars) * perChar
 				fmt.Fprintf(&lines, `<rect class="cover" x="%d" y="%d" width="%.1f" height="%d"
  style="animation-delay:%.2fs;animation-duration:%.2fs;animation-timing-function:steps(%d)"/>
-`, margin, top, width, lineHeight, now, typing, chars)
-				now += typing
+`, margin, top, width, lineHeight, delay, typing, chars)
+				delay += typing
 			}
 			top += lineHeight
 		}
 	}
 	for _, s := range steps {
 		add("$ "+s.command, "command")
-		now += afterCommand + min(s.took.Seconds(), longestWait)
+		delay += afterCommand + min(s.took.Seconds(), longestWait)
 		if output := strings.TrimRight(s.output, "\n"); output != "" {
 			for text := range strings.SplitSeq(output, "\n") {
 				add(strings.TrimRight(text, " "), "output")
 			}
-			now += afterOutput
+			delay += afterOutput
 		}
 	}
 	longest := columns * charWidth
@@ -91,7 +91,7 @@ func render(steps []step) []byte {
 func wrap(text string) []string {
 	out, rest := []string{}, []rune(text)
 	for len(rest) > columns {
-		end, next := columns, columns
+		end, next := columns, columns // Where this line ends, and where the next one starts.
 		for i := columns; i > 0; i-- {
 			if rest[i] == ' ' {
 				end, next = i, i+1
