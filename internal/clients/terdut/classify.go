@@ -14,12 +14,11 @@ import (
 const (
 	// maxDetail is the maximum length of the server's message in an error, in bytes.
 	maxDetail = 256
-	// keyFragment is the length in bytes of the shortest part of a key that a message must not
-	// contain.
+	// keyFragment is the number of consecutive bytes of the key that make a message unsafe to show.
 	keyFragment = 8
 )
 
-// keyPattern matches half of a key, which has 64 hexadecimal digits.
+// keyPattern matches anything that looks like half of a key or more. A key has 64 hexadecimal digits.
 var keyPattern = regexp.MustCompile(`[0-9a-fA-F]{32}`)
 
 // classify returns the error for a response that is not a success. If the server asks clients to
@@ -29,14 +28,15 @@ func (c *Client) classify(r request, resp *response) *Error {
 		Error *string `json:"error"`
 	}
 	isAPIError := json.Unmarshal(resp.body, &body) == nil && body.Error != nil && !isHTML(resp.header)
-	// An error of the API means that nothing was changed. After an internal error, or an error of a
-	// proxy, a write may have been carried out.
+	// By default the response is not from the API, and a write may have been carried out (Uncertain).
+	// setRefused is for a definite refusal, after which nothing was changed.
 	e := r.unexpected(resp, "the response is not from the API")
 	setRefused := func(reason Reason, detail string) {
 		e.Reason, e.detail, e.Uncertain = reason, detail, false
 	}
 
-	// The cases that return early have a complete text. The others get the server's message below.
+	// Redirects, rate limits and outages count even if a proxy reports them with an HTML page. The
+	// cases that do not return get the server's message appended below.
 	switch {
 	case resp.status >= 300 && resp.status <= 399:
 		e.detail = "redirects are not followed"
@@ -57,7 +57,7 @@ func (c *Client) classify(r request, resp *response) *Error {
 		if d, ok := retryAfter(resp.header, time.Now()); ok && resp.status == http.StatusServiceUnavailable {
 			serverLimits.pause(c.server(), d)
 		}
-	case isHTML(resp.header):
+	case isHTML(resp.header): // A 4xx of a proxy says nothing about the key or the object.
 		return e
 	case resp.status == http.StatusNotFound && isAPIError:
 		setRefused(ReasonNotFound, "it does not exist")

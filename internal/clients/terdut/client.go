@@ -70,7 +70,8 @@ func New(c Config) (*Client, error) {
 		return nil, errors.New("endpoint must be an http or https URL without user, query and fragment")
 	}
 	defaultPort := map[string]string{"http": ":80", "https": ":443"}[u.Scheme]
-	base := &url.URL{Scheme: u.Scheme, Host: strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(u.Host), ":"), defaultPort)}
+	host := strings.TrimSuffix(strings.ToLower(u.Host), ":") // An empty port means the default port.
+	base := &url.URL{Scheme: u.Scheme, Host: strings.TrimSuffix(host, defaultPort)}
 	base = base.JoinPath(strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/api"))
 
 	t := &http.Transport{

@@ -19,7 +19,7 @@ type DeadmanSwitch struct {
 
 func (s DeadmanSwitch) id() int64 { return s.ID }
 
-// UnmarshalJSON implements json.Unmarshaler.
+// UnmarshalJSON decodes a switch, and then its timeout, which has several formats.
 func (s *DeadmanSwitch) UnmarshalJSON(b []byte) (err error) {
 	type plain DeadmanSwitch
 	if err = json.Unmarshal(b, (*plain)(s)); err == nil {
@@ -52,7 +52,7 @@ var (
 // form as the default name of a switch (assumed). Commas and spaces in double quotes belong to the
 // value.
 func CanonicalMatcher(m string) string {
-	withoutSpaces := quotedValueOrSpace.ReplaceAllString(m, "$1")
+	withoutSpaces := quotedValueOrSpace.ReplaceAllString(m, "$1") // $1 is the quoted value, or empty for a space.
 	labels := labelMatcher.FindAllString(withoutSpaces, -1)
 	slices.Sort(labels)
 	return strings.Join(labels, ",")

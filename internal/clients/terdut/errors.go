@@ -118,7 +118,6 @@ func IsUncertain(err error) bool {
 	return errors.As(err, &e) && e.Uncertain
 }
 
-// errTooLarge is the cause if a response exceeds maxResponse.
 var errTooLarge = errors.New("the response is too large")
 
 func (r request) error(reason Reason, detail string) *Error {

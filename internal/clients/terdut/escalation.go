@@ -47,7 +47,7 @@ type EscalationTarget struct {
 	UserID int64 `json:"user_id,omitempty"`
 }
 
-// UnmarshalJSON implements json.Unmarshaler.
+// UnmarshalJSON decodes a level, and then its timeout, which has several formats.
 func (l *EscalationLevel) UnmarshalJSON(b []byte) (err error) {
 	type plain EscalationLevel
 	if err = json.Unmarshal(b, (*plain)(l)); err == nil {
@@ -64,15 +64,15 @@ func (p *EscalationPolicy) UnmarshalJSON(b []byte) error {
 	if err := errors.Join(json.Unmarshal(b, (*plain)(p)), json.Unmarshal(b, &positions)); err != nil {
 		return err
 	}
-	levels := map[int]EscalationLevel{}
+	byPosition := map[int]EscalationLevel{}
 	for i, l := range positions.Levels {
 		if l.Position != nil {
-			levels[*l.Position] = p.Levels[i]
+			byPosition[*l.Position] = p.Levels[i]
 		}
 	}
-	if len(levels) == len(p.Levels) {
-		for i, position := range slices.Sorted(maps.Keys(levels)) {
-			p.Levels[i] = levels[position]
+	if len(byPosition) == len(p.Levels) {
+		for i, position := range slices.Sorted(maps.Keys(byPosition)) {
+			p.Levels[i] = byPosition[position]
 		}
 	}
 	return nil
@@ -97,7 +97,7 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 	r := get(teamPath(team)+"/escalation", "read escalation policy of team %d", team)
 	resp, err := c.send(ctx, r)
 	if IsNotFound(err) {
-		// Another request about the team distinguishes an empty policy from a missing team.
+		// The policy is empty, or the team is missing. Listing switches fails only for a missing team.
 		_, err = c.DeadmanSwitches(ctx, team)
 		return &EscalationPolicy{}, err
 	}
@@ -110,8 +110,9 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 	if err := r.decode(resp, &fields); err != nil {
 		return nil, err
 	}
+	// JSON without levels is an empty policy, or comes from another API. Only Terdut accepts the key.
 	if fields.Levels == nil && c.Verify(ctx) != nil {
-		return nil, r.unexpected(resp, "the response has no levels") // The response may come from another API.
+		return nil, r.unexpected(resp, "the response has no levels")
 	}
 	p := &EscalationPolicy{}
 	return p, r.decode(resp, p)

@@ -34,7 +34,6 @@ type limits struct {
 	byServer map[string]*limit
 }
 
-// A limit is the limit of one server.
 type limit struct {
 	// slots has an element for each request that is being sent.
 	slots chan struct{}
@@ -43,7 +42,8 @@ type limit struct {
 	pausedUntil time.Time
 }
 
-// update calls f with the limit of a server under the lock, and then deletes idle limits.
+// update calls f with the limit of a server under the lock, and returns that limit. It creates the
+// limit if needed, and afterwards deletes all limits that have neither requests nor a pause.
 func (l *limits) update(server string, f func(*limit)) *limit {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -18,7 +18,6 @@ const (
 	maxItems = 100_000
 )
 
-// An item of a list.
 type item interface{ id() int64 }
 
 // list reads all pages of a list. Each page is a JSON array, and the Link header with rel="next"
@@ -55,7 +54,7 @@ func list[T item](ctx context.Context, c *Client, r request) ([]T, error) {
 			case v.id() <= 0:
 				return nil, r.unexpected(resp, "an item of the list has no id")
 			case seen[v.id()]:
-				// The server may have skipped another item.
+				// The pages have shifted between two requests, so another item may be missing.
 				return nil, r.error(ReasonUnavailable, "the list changed while it was read")
 			case len(all) == maxItems:
 				return nil, r.error(ReasonNotAPI, "the list is too long")
@@ -64,8 +63,11 @@ func list[T item](ctx context.Context, c *Client, r request) ([]T, error) {
 			all = append(all, v)
 		}
 		next, err := c.nextPage(r, resp)
-		if err != nil || next == nil {
+		if err != nil {
 			return all, err
+		}
+		if next == nil {
+			return all, nil
 		}
 		r.query = next
 	}

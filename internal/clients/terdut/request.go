@@ -18,7 +18,6 @@ import (
 // This file sends requests in three layers: exchange does the HTTP round trip, send turns a failure
 // status into an Error, and do also decodes the body.
 
-// A request to the server.
 type request struct {
 	operation string
 	method    string
@@ -47,7 +46,6 @@ func get(path, operation string, args ...any) request {
 
 func (r request) isWrite() bool { return r.method != http.MethodGet }
 
-// A response of the server.
 type response struct {
 	status int
 	header http.Header
@@ -113,7 +111,7 @@ func (c *Client) Verify(ctx context.Context) error {
 	if !resp.succeeded() {
 		e := c.classify(r, resp)
 		if e.Reason == ReasonNotFound {
-			e.Reason = ReasonNotAPI
+			e.Reason = ReasonNotAPI // Every Terdut server has this route.
 		}
 		return e
 	}
@@ -173,24 +171,24 @@ func (c *Client) exchange(ctx context.Context, r request) (*response, error) {
 	if len(resp.body) > maxResponse {
 		err = errTooLarge
 	}
-	switch {
-	case err != nil && resp.status >= 400 && !errors.Is(err, context.Canceled):
-		// The status is enough for the reason of the error.
-		resp.body = nil
-	case err != nil:
-		e := r.unreachable(err)
-		e.Status = resp.status
-		e.Uncertain = r.isWrite() && connected.Load()
-		return nil, e
+	if err == nil {
+		return resp, nil
 	}
-	return resp, nil
+	if resp.status >= 400 && !errors.Is(err, context.Canceled) {
+		resp.body = nil // Only the body is unreadable. A failure status can be classified without it.
+		return resp, nil
+	}
+	e := r.unreachable(err)
+	e.Status = resp.status
+	e.Uncertain = r.isWrite() && connected.Load()
+	return nil, e
 }
 
-// server returns the key of the server in limits.
+// server returns the scheme, host and port, which identify the server in serverLimits.
 func (c *Client) server() string { return c.base.Scheme + "://" + c.base.Host }
 
-// decode decodes a response. It does not return the error of the decoder, which can quote the
-// response.
+// decode decodes a response into out. If out is nil, the body must only be empty or valid JSON.
+// decode does not return the error of the decoder, which can quote the response.
 func (r request) decode(resp *response, out any) error {
 	if out == nil && (len(resp.body) == 0 || json.Valid(resp.body)) {
 		return nil

@@ -31,12 +31,12 @@ type ServiceAccount struct {
 
 func (a ServiceAccount) id() int64 { return a.ID }
 
-// A NewServiceAccount is an account with its first key, which the server shows only once.
+// A NewServiceAccount is an account with a key, which the server shows only once.
 type NewServiceAccount struct {
 	ServiceAccount
 
 	Key APIKey `json:"key"`
-	// OtherKey is true if the account has another key, whose id the server did not return.
+	// OtherKey is true if the account has a second key besides Key, whose id is unknown.
 	OtherKey bool `json:"-"`
 }
 
@@ -65,56 +65,62 @@ func (c *Client) CreateServiceAccount(ctx context.Context, name string, scope Sc
 	}
 	r := newRequest(http.MethodPost, "/api/service-accounts", body, "create service account %q", name)
 	r.confidential = true
-	var a accountResponse
-	if err := c.do(ctx, r, &a); err != nil {
+	var resp accountResponse
+	if err := c.do(ctx, r, &resp); err != nil {
 		return nil, err
 	}
-	n := &NewServiceAccount{ServiceAccount: a.account(), Key: a.key(0)}
-	if n.Key.complete() {
-		return n, nil
+	account, firstKey := resp.account(), resp.apiKey()
+	if firstKey.complete() {
+		return &NewServiceAccount{ServiceAccount: account, Key: firstKey}, nil
 	}
 	// Some servers return no key, or a key without the id that is needed to revoke it. Create another.
-	key, err := c.CreateServiceAccountKey(ctx, n.ID)
-	if e, ok := errors.AsType[*Error](err); ok {
-		e.Uncertain = true // Only the key is missing: the account was created.
-		return nil, e
+	secondKey, err := c.CreateServiceAccountKey(ctx, account.ID)
+	if err != nil {
+		if e, ok := errors.AsType[*Error](err); ok {
+			e.Uncertain = true // The call has failed, but it has created the account.
+		}
+		return nil, err
 	}
-	n.OtherKey = n.Key.Key != ""
-	n.Key = *key
-	return n, nil
+	firstKeyExists := firstKey.Key != "" // It has a secret value, but no id.
+	return &NewServiceAccount{ServiceAccount: account, Key: *secondKey, OtherKey: firstKeyExists}, nil
 }
 
 // An accountResponse has a new account at the top level or in a field (assumed).
 type accountResponse struct {
 	ServiceAccount
-	issuedKey
+	keyFields
 	Nested ServiceAccount `json:"service_account"`
 }
 
 func (a accountResponse) account() ServiceAccount { return cmp.Or(a.Nested, a.ServiceAccount) }
-func (a accountResponse) complete() bool          { return a.account().ID > 0 }
+func (a accountResponse) apiKey() APIKey          { return a.decodeKey(0) }     // No default id: "id" is the account's.
+func (a accountResponse) complete() bool          { return a.account().ID > 0 } // Client.do fails if this is false.
 
 type keyResponse struct {
-	issuedKey
+	keyFields
 	ID int64 `json:"id"`
 }
 
-func (k keyResponse) complete() bool { return k.key(k.ID).complete() }
+func (k keyResponse) apiKey() APIKey { return k.decodeKey(k.ID) }
+func (k keyResponse) complete() bool { return k.apiKey().complete() }
 
-// An issuedKey decodes a new key from a response. The format is not documented, so it accepts the
-// field key or api_key, with either an object or a string whose id is in another field (assumed).
-type issuedKey struct {
-	Key    json.RawMessage `json:"key"`
-	APIKey json.RawMessage `json:"api_key"`
-	KeyID  int64           `json:"key_id"`
+// keyFields are the fields in which a response can have a new key. The format is not documented, so
+// the client accepts these forms, and the same with "api_key" in place of "key" (assumed):
+//
+//	{"key": "SECRET", "key_id": 7}
+//	{"key": {"key": "SECRET", "id": 7}}
+type keyFields struct {
+	Raw            json.RawMessage `json:"key"`
+	RawAlternative json.RawMessage `json:"api_key"`
+	KeyID          int64           `json:"key_id"`
 }
 
-// key returns the key, which can be incomplete. The given id is used if the response has no key_id.
-func (i issuedKey) key(id int64) APIKey {
-	for _, raw := range []json.RawMessage{i.Key, i.APIKey} {
+// decodeKey returns the key, which can be incomplete. defaultID replaces a missing "key_id".
+func (f keyFields) decodeKey(defaultID int64) APIKey {
+	for _, raw := range []json.RawMessage{f.Raw, f.RawAlternative} {
 		var text Secret
 		if json.Unmarshal(raw, &text) == nil && text != "" {
-			return APIKey{ID: cmp.Or(i.KeyID, id), Key: text}
+			return APIKey{ID: cmp.Or(f.KeyID, defaultID), Key: text}
 		}
 		var object APIKey
 		if json.Unmarshal(raw, &object) == nil && object.Key != "" {
@@ -143,9 +149,9 @@ func (c *Client) DeleteServiceAccount(ctx context.Context, id int64) error {
 func (c *Client) CreateServiceAccountKey(ctx context.Context, account int64) (*APIKey, error) {
 	r := newRequest(http.MethodPost, accountPath(account)+"/keys", map[string]string{"name": userAgent}, "create key of service account %d", account)
 	r.confidential = true
-	var k keyResponse
-	err := c.do(ctx, r, &k)
-	return new(k.key(k.ID)), err
+	var resp keyResponse
+	err := c.do(ctx, r, &resp)
+	return new(resp.apiKey()), err
 }
 
 // ServiceAccountKeys returns the keys of an account (assumed). Without an error, the server has

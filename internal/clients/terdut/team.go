@@ -12,15 +12,14 @@ import (
 type Team struct {
 	ID   int64  `json:"id"`
 	Name string `json:"name"`
-	// MemberGroup and OwnerGroup are the OIDC groups of members and owners (assumed). They can be
-	// empty.
+	// MemberGroup and OwnerGroup are the OIDC groups of members and owners (assumed), or empty.
 	MemberGroup string `json:"member_group"`
 	OwnerGroup  string `json:"owner_group"`
 	// HidesGroups is true if the server did not return the groups.
 	HidesGroups bool `json:"-"`
 }
 
-// UnmarshalJSON implements json.Unmarshaler.
+// UnmarshalJSON decodes a team and sets HidesGroups.
 func (t *Team) UnmarshalJSON(b []byte) error {
 	type plain Team
 	if err := json.Unmarshal(b, (*plain)(t)); err != nil {

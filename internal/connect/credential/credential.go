@@ -1,5 +1,6 @@
 // Package credential stores the API keys that on-call servers have issued to the provider: a Secret
-// for each Bootstrap and each Team, in the provider's namespace.
+// for each Bootstrap (the provider's own account on a server) and each Team, in the provider's
+// namespace. When a Bootstrap is deleted, its credential can be retained for its successor.
 //
 // Users cannot select a credential. The name of its Secret depends on the UID of the owner, and the
 // data repeats the owner. The endpoint is stored with the key, so that a key is never sent to
@@ -37,7 +38,6 @@ const (
 	annotationName      = OwnerAnnotations + "name"
 )
 
-// labelManagedBy is the label of all credentials.
 const labelManagedBy, managedBy = "app.kubernetes.io/managed-by", "provider-terdut"
 
 // An Owner is the object that a credential belongs to.
@@ -102,7 +102,8 @@ type Credential struct {
 	// Incarnation distinguishes teams with the same TeamID, because a server that was reset uses
 	// IDs again. The provider sets a new random value when it creates or takes over a team.
 	Incarnation string
-	// TeamName is the last name that the provider sent. Some servers store it in another form.
+	// TeamName is the name that the provider last sent. TeamNameOnServer is what the server made of
+	// it, for example the same name in lower case.
 	TeamName         string
 	TeamNameOnServer string
 
@@ -124,8 +125,8 @@ type Credential struct {
 	// with an unknown ID. Such keys have an ID greater than LastKeyID and must be revoked.
 	MayHaveStrayKeys bool
 	LastKeyID        int64
-	// RejectedKeyVersion is set if the server already has users, but the provider has no valid API
-	// key. It is the version of the Secret with the administrator's key, which is not tried again.
+	// RejectedKeyVersion is set if the server has users but accepts no key of the provider. It
+	// identifies the administrator's key that was tried, so that the next attempt waits for another.
 	RejectedKeyVersion string
 
 	// version of the Secret, or empty if the credential is not stored yet.
@@ -159,7 +160,7 @@ func (c *Credential) Complete() bool { return c != nil && c.Token != "" }
 // AnyToken returns the API key of the account, or else that of the first user. It can be empty.
 func (c *Credential) AnyToken() terdut.Secret { return cmp.Or(c.Token, c.AdminToken) }
 
-// SetKey replaces the API key. A previous key of the same account is retired.
+// SetKey replaces the API key. A previous key of the same account becomes the RetiredToken.
 func (c *Credential) SetKey(account int64, k terdut.APIKey, trigger string) {
 	if c.ServiceAccountID == account && c.KeyID != k.ID {
 		c.RetiredKeyID, c.RetiredToken = c.KeyID, c.Token

@@ -26,7 +26,7 @@ func (s *Store) Retain(ctx context.Context, c *Credential) error {
 		return err
 	}
 	if old != nil {
-		r.version = old.version
+		r.version = old.version // Overwrite it.
 	}
 	if err := s.SaveWithRetry(ctx, r); err != nil {
 		return fmt.Errorf("cannot retain credential: %w", err)
@@ -35,18 +35,23 @@ func (s *Store) Retain(ctx context.Context, c *Credential) error {
 }
 
 // Predecessor returns the credential of a deleted object with the same kind, name, namespace UID
-// and endpoint, or nil. It also finds a credential that has not been retained yet.
+// and endpoint, or nil.
 func (s *Store) Predecessor(ctx context.Context, c *Credential) (*Credential, error) {
 	name := c.retained().SecretName()
-	if old, err := s.read(ctx, name); old != nil || err != nil {
-		return old, err
+	retained, err := s.read(ctx, name)
+	if err != nil {
+		return nil, err
 	}
-	return s.first(ctx, func(old *Credential) bool {
-		return old.Owner != c.Owner && old.AnyToken() != "" && old.retained().SecretName() == name
+	if retained != nil {
+		return retained, nil
+	}
+	// It may not be retained yet. Search for a credential that would be retained under the same name.
+	return s.first(ctx, func(other *Credential) bool {
+		return other.Owner != c.Owner && other.AnyToken() != "" && other.retained().SecretName() == name
 	})
 }
 
-// RetainedFrom returns the credential that this owner has retained, or nil.
+// RetainedFrom returns the credential that was retained when this owner was deleted, or nil.
 func (s *Store) RetainedFrom(ctx context.Context, o Owner, endpoint string) (*Credential, error) {
 	return s.first(ctx, func(c *Credential) bool { return c.Owner.UID == "" && c.FormerUID == o.UID && c.Endpoint == endpoint })
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 )
 
-// How long and how often SaveWithRetry retries.
 const (
 	saveTimeout  = 30 * time.Second
 	saveInterval = 500 * time.Millisecond
@@ -104,13 +103,12 @@ func (s *Store) SaveWithRetry(ctx context.Context, c *Credential) error {
 	// The error of the last attempt is more useful than the timeout error.
 	_ = wait.PollUntilContextTimeout(context.WithoutCancel(ctx), saveInterval, saveTimeout, true, func(ctx context.Context) (bool, error) {
 		last = s.Save(ctx, c)
-		return last == nil || permanent(last), nil
+		return last == nil || isPermanent(last), nil
 	})
 	return last
 }
 
-// permanent reports whether a retry cannot help.
-func permanent(err error) bool {
+func isPermanent(err error) bool {
 	return kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) || kerrors.IsForbidden(err) || kerrors.IsInvalid(err) || kerrors.IsNotFound(err)
 }
 

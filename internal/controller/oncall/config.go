@@ -41,7 +41,8 @@ func ConfigGroup(kube client.Reader, o setup.Options) setup.ConfigGroup {
 	}
 }
 
-// bootstrapVersion returns a text that changes with the Bootstrap that a config refers to.
+// bootstrapVersion returns a function that fingerprints the Bootstrap of a config: the resource
+// that provides its API key. The fingerprint changes with the Bootstrap's spec, key or readiness.
 func bootstrapVersion(kube client.Reader) func(context.Context, resource.ProviderConfig) (string, error) {
 	return func(ctx context.Context, pc resource.ProviderConfig) (string, error) {
 		c, ok := pc.(*v1alpha1.ProviderConfig)
@@ -57,7 +58,6 @@ func bootstrapVersion(kube client.Reader) func(context.Context, resource.Provide
 	}
 }
 
-// watchBootstraps reconciles the configs that refer to a Bootstrap when it changes.
 func watchBootstraps(kube client.Reader) func(*builder.Builder) {
 	return func(b *builder.Builder) {
 		b.Watches(&v1alpha1.Bootstrap{}, handler.EnqueueRequestsFromMapFunc(setup.Referrers(kube, &v1alpha1.ProviderConfigList{}, index.ConfigByBootstrap)))
@@ -68,7 +68,7 @@ func watchBootstraps(kube client.Reader) func(*builder.Builder) {
 // if the key lacks the permission.
 const probeName = "provider-terdut-probe"
 
-// probe checks the server of a config and writes the status of the config.
+// probe checks the server of a config, writes the status of the config and reports whether it works.
 func probe(ctx context.Context, oncall *connect.Oncall, pc resource.ProviderConfig) bool {
 	status := statusOf(pc)
 	status.ObservedGeneration = pc.GetGeneration()

@@ -16,7 +16,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/connect/credential"
 )
 
-// sweepInterval is how often the Sweeper runs.
 const sweepInterval = time.Hour
 
 // A Sweeper deletes the Secrets with the API keys (credentials) of Teams and Bootstraps that no
@@ -70,5 +69,5 @@ func (s *Sweeper) ownerGone(ctx context.Context, o credential.Owner) (bool, erro
 	if err := s.Live.Get(ctx, n, m); client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("cannot get %s %q: %w", o.Kind, n, err)
 	}
-	return m.GetUID() != o.UID, nil
+	return m.GetUID() != o.UID, nil // The UID is empty if the object was not found.
 }

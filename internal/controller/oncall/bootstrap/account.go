@@ -16,7 +16,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
 
-// Reasons of events.
 const (
 	reasonBootstrapped event.Reason = "BootstrappedServer"
 	reasonAccount      event.Reason = "CreatedServiceAccount"
@@ -33,11 +32,12 @@ const (
 //	AdminToken        the key of the server's first user, kept until Token is stored
 //	Token             the key of the service account, which is the result
 //	CreatingAccount   a create was sent, so an account with the name in the spec is the provider's
-//	AccountExisted    the account has another owner, and is never deleted
+//	AccountExisted    the provider did not create the account, and never deletes it
 //	MayHaveStrayKeys  keys with an id above LastKeyID may be from lost responses; keys.go revokes them
 
-// acquireKey gets and stores a key for the service account. It tries four sources in order. Each
-// administrator's key that the server rejects leads to the next source.
+// acquireKey gets and stores a key for the service account. It tries four sources in order. If
+// the server rejects the key of source 2 or 3, it tries the next. Any other result, success or
+// error, is final.
 func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	if !e.cred.Stored() {
 		uid, err := e.namespaceUID(ctx, mg)
@@ -48,12 +48,12 @@ func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error
 		e.cred.Trigger, e.cred.NamespaceUID = trigger(mg), uid
 	}
 	// 1. The credential of a deleted Bootstrap.
-	if e.cred.Token == "" && e.cred.AdminToken == "" {
+	if e.cred.AnyToken() == "" {
 		if err := e.inheritCredential(ctx, mg); err != nil {
 			return err
 		}
 		if e.cred.Token != "" {
-			return nil
+			return nil // The inherited credential has a key of the account.
 		}
 	}
 	// The other sources make the server issue a key. Create the Secret for it first.
@@ -121,7 +121,7 @@ func (e *external) namespaceUID(ctx context.Context, mg *v1alpha1.Bootstrap) (ty
 }
 
 // createFirstUser creates the first user of the server. This is the only request without a key, and
-// the server accepts it once.
+// the server accepts it once. adminKeyVersion identifies the key in the spec that did not help.
 func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, adminKeyVersion string) error {
 	cred, p := e.cred, mg.Spec.ForProvider
 	key, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
@@ -162,10 +162,10 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
 	if a.ID != cred.ServiceAccountID {
-		// The credential does not know this account. It is the provider's if its create was
-		// interrupted, or if the provider has created the server's first user.
+		// The credential does not know this account. Decide whether the provider has created it.
 		createInterrupted := cred.CreatingAccount
-		createdByProvider := createInterrupted || admin == cred.AdminToken
+		serverSetUpByProvider := admin == cred.AdminToken // Then no other user had a key to create it.
+		createdByProvider := createInterrupted || serverSetUpByProvider
 		cred.ClearAccount()
 		cred.ServiceAccountID = a.ID
 		cred.AccountExisted = !createdByProvider
@@ -196,8 +196,7 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 		return err
 	}
 	cred.AccountExisted = false
-	// OtherKey means that the server returned the first key without an id, so the client created a
-	// second one. The first key is then stray, like that of an earlier attempt.
+	// No stray key exists if no earlier response was lost, and the account has only the returned key.
 	if firstAttempt && !account.OtherKey {
 		cred.MayHaveStrayKeys = false
 	}

@@ -1,12 +1,11 @@
 // Package bootstrap reconciles Bootstraps: the service accounts of the provider on on-call servers.
 //
 // A server shows each key once. So the provider creates the Secret for a key before it requests the
-// key, and stores the key before it does anything else. It stores three things in this order: the
-// key of the first user of the server, the service account, and the key of that account, which
-// replaces the first user's. After an interruption, the next reconcile continues with what is
-// stored.
+// key, and stores the key before it does anything else. That Secret is the credential. It first
+// stores the key of the server's first user, and then replaces it with the key of the service
+// account. After an interruption, the next reconcile continues with what is stored.
 //
-//	nothing stored -> credential reserved -> first user's key -> key of the account: Bootstrapped
+//	nothing stored -> empty Secret stored -> first user's key -> key of the account: Bootstrapped
 //	                           |                                        |
 //	          the server has users already                the server refuses the key
 //	                           |                                        |
@@ -54,7 +53,7 @@ func Managed(mgr ctrl.Manager, o setup.Options) setup.Kind[*v1alpha1.Bootstrap] 
 			Reporter: report.New(mgr, o, v1alpha1.BootstrapGroupVersionKind, v1alpha1.TypeBootstrapped),
 			terdut:   o.Terdut, store: o.Credentials, secrets: o.Secrets, kube: mgr.GetClient(), live: mgr.GetAPIReader(), outages: o.Outages,
 		},
-		// There is no event when a server becomes available.
+		// Poll while the server is not ready, because no watch reports when it is.
 		PollFast: func(mg *v1alpha1.Bootstrap) bool {
 			return mg.GetCondition(xpv2.TypeReady).Reason == v1alpha1.ReasonServerNotReady
 		},

@@ -18,24 +18,25 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/owner"
 )
 
-// An accountState decides what the deletion policy Delete does on the server.
+// An accountState decides what the deletion policy Delete does on the server. Several control
+// planes can share one service account, each with its own API keys.
 //
-//	state      the account                                           action
-//	exclusive  was created by this object, and has only its keys     delete it, or else its keys
-//	shared     existed before, or has or may have other keys         revoke the keys of this object
-//	removed    does not exist, or has only keys of other users       none
+//	state            the account                                       action
+//	exclusive        was created by this object, has only its keys     delete it (fallback: its keys)
+//	shared           existed before, or may have other keys            revoke the keys of this object
+//	nothingToRemove  is gone, or is shared and has none of its keys    none
 type accountState int
 
 const (
 	exclusive accountState = iota
 	shared
-	removed
+	nothingToRemove
 )
 
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	team, err := e.blockingTeam(ctx, mg)
-	e.inUse = team != ""
-	if e.inUse {
+	if team != "" {
+		e.inUse = true
 		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonInUse, "Team %q uses this account: it must be deleted first", team)
 	}
 	return managed.ExternalObservation{ResourceExists: e.cred.Stored(), ResourceUpToDate: true}, err
@@ -83,8 +84,11 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 		return err
 	}
 	state, keys, err := e.readAccountState(ctx, mg, cl)
-	if err != nil || state == removed {
+	if err != nil {
 		return err
+	}
+	if state == nothingToRemove {
+		return nil
 	}
 	// Store the intent first. After an interruption, a rejected key then means that the deletion
 	// succeeded.
@@ -92,32 +96,33 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if err := e.store.Save(ctx, cred); err != nil {
 		return err
 	}
-	// A request can fail because its key is already revoked or deleted. The next read decides.
+	// The deletion revokes the client's own key, so a refused key can mean success. Verify it below.
 	if err := e.deleteAccountOrKeys(ctx, cl, state, keys); err != nil && !isKeyRefused(err) {
 		return err
 	}
-	if state, _, err = e.readAccountState(ctx, mg, cl); err != nil || state == removed {
-		return err
+	stateAfter, _, err := e.readAccountState(ctx, mg, cl)
+	if err == nil && stateAfter != nothingToRemove {
+		return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", cred.ServiceAccountID), v1alpha1.ReasonUnreachable)
 	}
-	return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", cred.ServiceAccountID), v1alpha1.ReasonUnreachable)
+	return err
 }
 
-// readAccountState reads the keys of the account from the server and derives its state.
+// readAccountState reads the keys of the account from the server and derives its state. If e.cred
+// lacks the id of the account, it finds the account by name and sets the id in e.cred.
 func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, terdut.KeyList, error) {
 	cred := e.cred
 	if cred.ServiceAccountID == 0 {
-		// The id was never stored. The account is this object's only if it has sent a create.
 		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 		if a == nil {
-			return removed, terdut.KeyList{}, err
+			return nothingToRemove, terdut.KeyList{}, err
 		}
 		cred.ServiceAccountID = a.ID
-		cred.AccountExisted = !cred.CreatingAccount
+		cred.AccountExisted = !cred.CreatingAccount // It is this object's only if it has sent a create.
 	}
 	list, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
 	ownKeyRevoked := terdut.IsUnauthorized(err) && cred.DeletingAccount
 	if terdut.IsNotFound(err) || ownKeyRevoked {
-		return removed, list, nil
+		return nothingToRemove, list, nil
 	}
 	if err != nil {
 		return 0, list, err
@@ -131,7 +136,7 @@ func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap,
 	if hasOwnKeys {
 		return shared, list, nil
 	}
-	return removed, list, nil
+	return nothingToRemove, list, nil
 }
 
 // deleteAccountOrKeys deletes an exclusive account. If the account is shared, or the server cannot

@@ -31,9 +31,9 @@ type external struct {
 	cred *credential.Credential
 
 	// Observe sets the following fields for Update and Delete.
-	keyRefused bool // The server does not accept the stored key.
-	keys       terdut.KeyList
-	inUse      bool // A Team blocks the deletion.
+	keyRefused bool           // The server does not accept the stored key.
+	keys       terdut.KeyList // The keys of the account.
+	inUse      bool           // A Team blocks the deletion.
 }
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
@@ -66,7 +66,7 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	c := e.cred
 	keys, err := e.server.WithToken(c.Token).ServiceAccountKeys(ctx, c.ServiceAccountID)
 	if isKeyRefused(err) {
-		e.keyRefused = true
+		e.keyRefused = true // Update gets a new key, unless checkStateLost returns an error.
 		return report.Outdated, e.checkStateLost(ctx, mg)
 	}
 	if err != nil {
@@ -77,6 +77,8 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 	}
 	e.keys = keys
 	specChanged := c.Trigger != trigger(mg) || c.CABundle != e.caBundle
+	// The key from before a rotation (retired), and keys whose response was lost (stray), must be
+	// revoked. Stray keys can be found only if the server lists keys.
 	revocationPending := c.RetiredKeyID != 0 || (c.MayHaveStrayKeys && !keys.Unsupported)
 	recovered := c.RejectedKeyVersion != "" // The stored key was refused and works again. Update clears this.
 	if specChanged || revocationPending || recovered {
@@ -98,9 +100,9 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 // isKeyRefused reports whether the server does not know a key or its account.
 func isKeyRefused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
-// checkStateLost returns errStateLost if another attempt to get a key is pointless, and otherwise
-// nil. An attempt fails if the server already has users and accepts no administrator's key. It then
-// stores the version of the key that it tried (see adminKey) as RejectedKeyVersion.
+// checkStateLost returns errStateLost if the last attempt to get a key was rejected, and there is
+// nothing new to try. A rejected attempt stores the version of the administrator's key that it
+// used (see adminKey) as RejectedKeyVersion.
 func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
 	if c.RejectedKeyVersion == "" || c.AdminToken != "" {
@@ -159,7 +161,7 @@ func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Bootstrap) (man
 	}
 	a, err := e.server.WithToken(key).FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 	if err != nil || a == nil {
-		return managed.ExternalObservation{}, err
+		return managed.ExternalObservation{ResourceExists: false}, err
 	}
 	mg.Status.AtProvider.ServiceAccountID = a.ID
 	e.MarkAvailable(mg, v1alpha1.ReasonBootstrapped, "")

@@ -25,9 +25,9 @@ func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed 
 	if e.cred.Trigger == trigger(mg) {
 		return e.finishRotation(ctx, mg, observed)
 	}
-	if slices.Contains(observed.IDs, e.cred.KeyID) {
-		// Finish the last rotation and clear its flag, so that createKey stores a new LastKeyID. With
-		// the old one, keys that other control planes have created since would count as stray.
+	if listIsReliable := slices.Contains(observed.IDs, e.cred.KeyID); listIsReliable {
+		// Revoke what the last rotation has left, and clear MayHaveStrayKeys, so that createKey stores a
+		// new LastKeyID. Otherwise, newer keys of other control planes would count as stray.
 		if err := e.finishRotation(ctx, mg, observed); err != nil {
 			return err
 		}
@@ -49,8 +49,8 @@ func (e *external) ownsKey(id int64) bool {
 	if id == cred.KeyID || id == cred.RetiredKeyID {
 		return true
 	}
-	// The server numbers keys in order, so a stray key has LastKeyID < id < the id of the new key.
-	// Until the new key is stored, there is no upper limit.
+	// The server numbers keys in order. With LastKeyID 4 and the new key 7, keys 5 and 6 are stray.
+	// Until the new key is stored, all keys above 4 are.
 	newKeyStored := cred.KeyID > cred.LastKeyID
 	belowNewKey := id < cred.KeyID || !newKeyStored
 	return cred.MayHaveStrayKeys && id > cred.LastKeyID && belowNewKey
@@ -88,7 +88,7 @@ func (e *external) createKey(ctx context.Context, mg *v1alpha1.Bootstrap, cl *te
 		if err != nil {
 			return err
 		}
-		// If the server cannot list keys, stray keys remain. No client has ever received them.
+		// If the server cannot list keys, stray keys cannot be revoked. But no client has received them.
 		cred.MayHaveStrayKeys, cred.LastKeyID = !list.Unsupported, 0
 		for _, id := range list.IDs {
 			cred.LastKeyID = max(cred.LastKeyID, id)
@@ -141,8 +141,8 @@ func (e *external) finishRotation(ctx context.Context, mg *v1alpha1.Bootstrap, l
 	return e.store.Save(ctx, e.cred)
 }
 
-// revokeUnusedKeys revokes the unused keys. It removes them from e.cred only when they are known to
-// be gone, which usually takes the list of the next reconcile.
+// revokeUnusedKeys revokes the unused keys. e.cred keeps tracking them until a list has no unused
+// key, which is usually the list of the next reconcile.
 func (e *external) revokeUnusedKeys(ctx context.Context, mg *v1alpha1.Bootstrap, list terdut.KeyList) error {
 	if !list.Unsupported && !slices.Contains(list.IDs, e.cred.KeyID) {
 		return nil // A list without the current key is not reliable.

@@ -13,7 +13,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// annotationBinding is the annotation that holds a binding.
 const annotationBinding = "oncall.terdut.ryuvia.com/binding"
 
 // A binding links an object to its item: the escalation policy, switch or integration on the
@@ -22,8 +21,8 @@ const annotationBinding = "oncall.terdut.ryuvia.com/binding"
 // With a binding and no external name, a create was interrupted. With an external name and no
 // binding, a user has assigned an existing item to the object.
 //
-// Anyone who can update the object can change its binding and its external name. Both give access
-// to the Teams of the namespace only.
+// Anyone who can update the object can change its binding and its external name. That is safe,
+// because neither can refer to a Team of another namespace.
 type binding struct {
 	// Child is the uid of the object. A binding that was copied from another object is ignored.
 	Child types.UID `json:"child"`
@@ -32,11 +31,11 @@ type binding struct {
 	// Incarnation is a random id of the team. It changes if the team is created again, for example
 	// on a server that was reset. Then the external name can be the id of another item.
 	Incarnation string `json:"incarnation"`
-	// Name and Detail of the item, as in Item.
+	// Name and Detail (the other properties) identify the item after an interrupted create.
 	Name   string `json:"name,omitempty"`
 	Detail string `json:"detail,omitempty"`
-	// Sent are the Values that the provider sent last, and Stored those that the server returned.
-	// Both are empty if they are equal.
+	// Sent and Stored are set only if the server has normalised the values, for example "Watchdog"
+	// (Sent) to "watchdog" (Stored). They keep the provider from sending the same update for ever.
 	Sent   []string `json:"sent,omitempty"`
 	Stored []string `json:"stored,omitempty"`
 }
@@ -50,8 +49,7 @@ func bindingOf(o client.Object) *binding {
 	return b
 }
 
-// created reports whether an object may have an item on the server.
-func created(o client.Object) bool { return bindingOf(o) != nil || meta.GetExternalName(o) != "" }
+func mayHaveItem(o client.Object) bool { return bindingOf(o) != nil || meta.GetExternalName(o) != "" }
 
 // teamRecreated reports whether the binding is from an earlier incarnation of the team. Then the
 // external name can be the id of another item.
@@ -72,7 +70,7 @@ func newBinding(mg setup.Object, t *Team, want Item) *binding {
 func (b *binding) updated(mg setup.Object, t *Team, want, stored Item) *binding {
 	n := newBinding(mg, t, want)
 	if b != nil {
-		n.Detail = b.Detail // Only a create needs it, so it is not updated.
+		n.Detail = b.Detail // Keep the Detail of the create: it only serves to find the result of that.
 	}
 	if !slices.Equal(want.Values, stored.Values) {
 		n.Sent, n.Stored = want.Values, stored.Values
@@ -101,7 +99,6 @@ func saveBinding(ctx context.Context, kube client.Client, mg setup.Object, b *bi
 	return nil
 }
 
-// clearBinding removes the binding and the external name.
 func clearBinding(ctx context.Context, kube client.Client, mg setup.Object) error {
 	return saveBinding(ctx, kube, mg, nil, "")
 }

@@ -36,10 +36,11 @@ type Item struct {
 	// ID is 0 for an item to create.
 	ID   int64
 	Name string
-	// Detail has the other properties that a create sets, in a canonical form.
+	// Detail has the other properties in a canonical form. With Name, it identifies an item whose id
+	// is not known, such as the result of an interrupted create.
 	Detail string
-	// Values are all properties in the form that the provider sends. Some servers store another
-	// form, such as a name in lower case.
+	// Values are the properties that an update sets. The controller compares them with those of the
+	// wanted item to decide whether an update is needed.
 	Values []string
 }
 
@@ -48,8 +49,8 @@ type Item struct {
 type Items interface {
 	// List returns all items of the team.
 	List(ctx context.Context) ([]Item, error)
-	// Want returns the item that the spec describes. It returns a report.BlockedError if a user must
-	// fix the spec first.
+	// Want returns the item that the spec describes, and can keep state for the methods below. It
+	// returns a report.BlockedError if a user must fix the spec first.
 	Want(ctx context.Context) (Item, error)
 	// Check reports whether the resource's own item must be replaced. The item is nil if there is
 	// none yet. Check returns a report.BlockedError if nothing can be written. It sends no requests.
@@ -70,10 +71,10 @@ type Items interface {
 // Unchecked implements Check and Prepare for kinds that need neither.
 type Unchecked struct{}
 
-// Check implements Items.
+// Check never requests a replacement.
 func (Unchecked) Check(*Item) (bool, error) { return false, nil }
 
-// Prepare implements Items.
+// Prepare does nothing.
 func (Unchecked) Prepare(context.Context) error { return nil }
 
 // A Kind of managed resource that belongs to a Team.
@@ -86,7 +87,7 @@ type Kind[T setup.Object] struct {
 	Noun string
 	// Single is true if a team has exactly one item of this kind, with the id of the team.
 	Single bool
-	// Items of the team of an object.
+	// Items returns the Items for one reconcile of an object.
 	Items func(*Connector[T], *Team, T) Items
 }
 
@@ -155,7 +156,7 @@ func waitingSiblings(kube client.Reader, list func() resource.ManagedList) handl
 		if err := kube.List(ctx, l, client.InNamespace(o.GetNamespace())); err != nil {
 			return nil
 		}
-		team := index.TeamNameOf(o)[0]
+		team := index.TeamNameOf(o)[0] // For these kinds, it returns exactly one key.
 		var all []reconcile.Request
 		for _, s := range l.GetItems() {
 			other := index.TeamNameOf(s)[0]

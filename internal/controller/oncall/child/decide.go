@@ -28,8 +28,8 @@ type facts struct {
 	items []Item
 	// teamGone is true if the server does not have the team.
 	teamGone bool
-	// want is the item that the spec describes. It is empty if the object is being deleted, moves
-	// to another Team or only observes.
+	// want is the item that the spec describes. It is empty if the team is gone, or if the object is
+	// being deleted, moves to another Team or only observes.
 	want     Item
 	siblings []sibling
 }
@@ -39,14 +39,13 @@ func (f facts) ownedBySibling(i Item) bool {
 	return slices.ContainsFunc(f.siblings, func(s sibling) bool { return s.id == i.ID })
 }
 
-// A plan has the changes for an object.
 type plan struct {
 	want Item
 	// own is the item of the object, nil if there is none.
 	own *Item
 	// create is true if a new item is needed. The object's existing item is deleted first.
 	create bool
-	// update the item.
+	// update is true if own differs from want.
 	update bool
 	// saveBinding is true if the binding or the external name is outdated.
 	saveBinding bool
@@ -73,8 +72,8 @@ func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
 
 // decide returns the plan for an object, or a BlockedError if a user must act first.
 func (e *external[T]) decide(mg T, f facts) (plan, error) {
-	own, err := e.findOwn(mg, f)
-	// An error must not block a deletion or a move to another Team. own is then nil: nothing is deleted.
+	// A deletion and a move to another Team ignore findErr: own is then nil, so nothing is deleted.
+	own, findErr := e.findOwn(mg, f)
 	switch {
 	case meta.WasDeleted(mg):
 		return plan{own: own}, nil
@@ -88,8 +87,8 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 			return plan{}, report.Blocked(v1alpha1.ReasonConflict, "%s %q is for the same Team and older: a team has one %s", e.Kind, s.name, e.kind.Noun)
 		}
 	}
-	if err != nil {
-		return plan{}, err
+	if findErr != nil {
+		return plan{}, findErr
 	}
 	return e.planChanges(mg, f, own)
 }
@@ -124,23 +123,27 @@ func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
 	return own, nil
 }
 
-// isOwn reports whether an item belongs to the object with this id as its external name (0: none)
-// and this binding. The server does not store who created an item, and names are not unique. So the
-// wanted name alone is not enough.
-func (e *external[T]) isOwn(i Item, id int64, b *binding, f facts) bool {
-	teamRecreated := b.teamRecreated(e.team)
-	switch {
-	case id != 0 && !teamRecreated: // It is the item, even if a user has renamed it.
-		return i.ID == id
-	case f.ownedBySibling(i):
-		return false
-	case id != 0: // The server may have given the id to another item.
-		return i.ID == id && identity.SameName(b.Name, i.Name)
-	case b != nil && !teamRecreated: // A create was interrupted.
-		return identity.SameName(b.Name, i.Name) && i.Detail == b.Detail
+// isOwn reports whether an item belongs to the object. externalID is the object's external name, or
+// 0. b is its binding, or nil. The server does not store who created an item, and names are not
+// unique. So the wanted name alone is not enough.
+func (e *external[T]) isOwn(i Item, externalID int64, b *binding, f facts) bool {
+	hasID, teamRecreated := externalID != 0, b.teamRecreated(e.team)
+	if hasID && !teamRecreated {
+		return i.ID == externalID // The id is reliable, even if a user has renamed the item.
 	}
-	// A team has only one policy. The object adopts it if it is identical.
-	return e.kind.Single && identity.SameName(f.want.Name, i.Name) && i.Detail == f.want.Detail
+	// Without a reliable id, the object never takes the item of a sibling.
+	if f.ownedBySibling(i) {
+		return false
+	}
+	switch {
+	case hasID && teamRecreated: // The server may have given the id to another item.
+		return i.ID == externalID && identity.SameName(b.Name, i.Name)
+	case b != nil && !teamRecreated: // A binding without an id: a create was interrupted.
+		return identity.SameName(b.Name, i.Name) && i.Detail == b.Detail
+	case e.kind.Single: // A new object adopts the team's only policy if it matches the spec.
+		return identity.SameName(f.want.Name, i.Name) && i.Detail == f.want.Detail
+	}
+	return false
 }
 
 // planChanges returns the plan that creates, replaces or updates the object's own item.

@@ -26,21 +26,21 @@ type external[T setup.Object] struct {
 	// teamErr is set if the team is not available. Observe reports it.
 	teamErr error
 	team    *Team
-	items   Items
-	plan    plan
+	items   Items // Observe sets it.
+	plan    plan  // Observe sets it.
 }
 
 func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
-	if meta.WasDeleted(mg) && !created(mg) {
-		return report.Absent, nil // It has no item to delete.
+	if meta.WasDeleted(mg) && !mayHaveItem(mg) {
+		return report.Absent, nil
 	}
 	if w, ok := errors.AsType[*waitError](e.teamErr); ok {
 		if meta.WasDeleted(mg) && w.teamMissing {
-			e.Orphaned(mg, w) // The team was deleted with everything in it, or orphaned.
+			e.Orphaned(mg, w) // Without the Team, there is no API key to delete the item with.
 			return report.Absent, nil
 		}
 		e.MarkWaiting(mg, v1alpha1.ReasonWaitingForTeam, w.message)
-		return report.UpToDate, nil
+		return report.UpToDate, nil // The runtime calls neither Create nor Update.
 	}
 	if e.teamErr != nil {
 		return managed.ExternalObservation{}, e.teamErr
@@ -113,7 +113,7 @@ func (e *external[T]) Create(ctx context.Context, mg T) error {
 		return err
 	}
 	b := newBinding(mg, e.team, p.want)
-	// An interrupted attempt has left this binding without an external name.
+	// In a retry, an interrupted attempt has already saved this binding, but no external name.
 	isRetry := meta.GetExternalName(mg) == "" && reflect.DeepEqual(b, bindingOf(mg))
 	if !isRetry {
 		if err := saveBinding(ctx, e.Kube, mg, b, ""); err != nil { // There is no id for the external name yet.
@@ -122,14 +122,15 @@ func (e *external[T]) Create(ctx context.Context, mg T) error {
 	}
 	i, err := e.items.Create(ctx)
 	if err != nil {
-		if !isRetry && i.ID == 0 && !terdut.IsUncertain(err) {
-			// The server did not create it, so an item that appears later has another owner. If the
-			// binding cannot be removed, the object takes such an item over.
+		mayExist := isRetry || i.ID != 0 || terdut.IsUncertain(err)
+		if !mayExist {
+			// Remove the binding (best effort), so that the object does not adopt an item with this name
+			// that a user creates later.
 			_ = clearBinding(ctx, e.Kube, mg)
 		}
 		return err
 	}
-	// The binding also records if the server has stored the values in another form.
+	// If the server has normalised the values, such as a name to lower case, save that in the binding.
 	if updated := b.updated(mg, e.team, p.want, i); !reflect.DeepEqual(b, updated) {
 		_ = saveBinding(ctx, e.Kube, mg, updated, "") // If this fails, the next reconcile sends the same values again.
 	}
@@ -147,26 +148,27 @@ func (e *external[T]) Update(ctx context.Context, mg T) error {
 		}
 		return clearBinding(ctx, e.Kube, mg)
 	}
+	current := p.own
 	if p.update {
 		if err := e.items.Update(ctx, p.own.ID); err != nil {
 			return err
 		}
-		// The server may store the values in another form.
+		// Read the item again, because the server may have normalised the values.
 		items, err := e.items.List(ctx)
 		if err != nil {
 			return err
 		}
 		i := slices.IndexFunc(items, func(i Item) bool { return i.ID == p.own.ID })
 		if i < 0 {
-			return nil // The next observation reports it.
+			return nil // The item was deleted meanwhile. The next reconcile handles that.
 		}
-		p.own = &items[i]
-		e.items.Observed(*p.own)
+		current = &items[i]
+		e.items.Observed(*current)
 	}
 	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 	b := bindingOf(mg)
-	if updated := b.updated(mg, e.team, p.want, *p.own); p.saveBinding || !reflect.DeepEqual(b, updated) {
-		return saveBinding(ctx, e.Kube, mg, updated, fmt.Sprint(p.own.ID))
+	if updated := b.updated(mg, e.team, p.want, *current); p.saveBinding || !reflect.DeepEqual(b, updated) {
+		return saveBinding(ctx, e.Kube, mg, updated, fmt.Sprint(current.ID))
 	}
 	return nil
 }

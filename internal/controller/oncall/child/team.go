@@ -61,7 +61,7 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 	if err := c.Kube.List(ctx, teams, client.InNamespace(mg.GetNamespace())); err != nil {
 		return nil, fmt.Errorf("cannot list Teams: %w", err)
 	}
-	boundTeam := boundTeamOf(mg, teams.Items)
+	boundTeam := boundTeamOf(mg, teams.Items) // The Team that the item was created in.
 	deleted := meta.WasDeleted(mg)
 	if deleted && boundTeam != nil {
 		return c.connectTeam(ctx, boundTeam)
@@ -70,13 +70,13 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 	if err != nil {
 		return nil, err
 	}
-	if deleted {
+	if deleted { // There is no bound Team, but the external name can refer to an item.
 		return c.connectTeam(ctx, specTeam)
 	}
 	const policiesEnabled = true
 	mayDelete := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies()).ShouldDelete()
 	moved := boundTeam != nil && boundTeam.GetUID() != specTeam.GetUID()
-	if moved && mayDelete {
+	if moved && mayDelete { // If the policies forbid deleting, the item remains in the previous team.
 		team, err := c.connectTeam(ctx, boundTeam)
 		if err == nil {
 			team.leaving = true
@@ -156,7 +156,7 @@ func (c *Connector[T]) checkAllowed(ctx context.Context, team *Team) error {
 		pc = &v1alpha1.ClusterProviderConfig{}
 	}
 	if err := c.Kube.Get(ctx, n, pc); err != nil {
-		return client.IgnoreNotFound(err)
+		return client.IgnoreNotFound(err) // A deleted config forbids nothing.
 	}
 	err := connect.CheckAllowedTeams(ctx, c.Kube, pc, team.Object.Namespace)
 	if connect.ReasonOf(err, "") == v1alpha1.ReasonRefNotPermitted {

@@ -32,13 +32,15 @@ var Kind = child.Kind[*v1alpha1.DeadmanSwitch]{
 // Setup starts the controller of DeadmanSwitches.
 func Setup(mgr ctrl.Manager, o setup.Options) error { return child.Setup(mgr, o, Kind) }
 
-// switches implements child.Items.
+// switches implements child.Items for one reconcile. The controller calls Want before Create and
+// Update.
 type switches struct {
 	child.Unchecked
 
 	team *child.Team
 	mg   *v1alpha1.DeadmanSwitch
-	want terdut.DeadmanSwitchParameters
+	// params are what Create and Update send. Want sets them.
+	params terdut.DeadmanSwitchParameters
 }
 
 func (s *switches) List(ctx context.Context) ([]child.Item, error) {
@@ -50,18 +52,19 @@ func (s *switches) List(ctx context.Context) ([]child.Item, error) {
 	return items, err
 }
 
+// Want converts the spec to s.params, and returns them as an item.
 func (s *switches) Want(context.Context) (child.Item, error) {
 	p := s.mg.Spec.ForProvider
 	d, err := time.ParseDuration(string(p.Timeout))
 	if err != nil {
 		return child.Item{}, fmt.Errorf("timeout %q is not a duration", p.Timeout)
 	}
-	s.want = terdut.DeadmanSwitchParameters{Name: ptr.Deref(p.Name, ""), Matcher: p.Matcher, Timeout: terdut.Duration(d), Severity: p.Severity}
-	return item(0, s.want), nil
+	s.params = terdut.DeadmanSwitchParameters{Name: ptr.Deref(p.Name, ""), Matcher: p.Matcher, Timeout: terdut.Duration(d), Severity: p.Severity}
+	return item(0, s.params), nil
 }
 
 func (s *switches) Create(ctx context.Context) (child.Item, error) {
-	v, err := s.team.Client.CreateDeadmanSwitch(ctx, s.team.ID, s.want)
+	v, err := s.team.Client.CreateDeadmanSwitch(ctx, s.team.ID, s.params)
 	if err != nil {
 		return child.Item{}, err
 	}
@@ -69,7 +72,7 @@ func (s *switches) Create(ctx context.Context) (child.Item, error) {
 }
 
 func (s *switches) Update(ctx context.Context, id int64) error {
-	return s.team.Client.UpdateDeadmanSwitch(ctx, s.team.ID, id, s.want)
+	return s.team.Client.UpdateDeadmanSwitch(ctx, s.team.ID, id, s.params)
 }
 
 func (s *switches) Delete(ctx context.Context, id int64) error {
@@ -80,14 +83,16 @@ func (s *switches) Observed(i child.Item) {
 	s.mg.Status.AtProvider = v1alpha1.DeadmanSwitchObservation{SwitchID: i.ID, TeamID: s.team.ID, Name: i.Name}
 }
 
+// item converts a switch. The controller compares Values to decide whether to update it. It uses
+// Name and Detail only to find a switch whose id is unknown, after an interrupted create.
 func item(id int64, p terdut.DeadmanSwitchParameters) child.Item {
-	timeout, matcher := time.Duration(p.Timeout).String(), terdut.CanonicalMatcher(p.Matcher)
+	timeout, canonicalMatcher := time.Duration(p.Timeout).String(), terdut.CanonicalMatcher(p.Matcher)
 	if p.Name == "" {
-		p.Name = matcher // As the server does.
+		p.Name = canonicalMatcher // This is the server's default.
 	}
 	return child.Item{
 		ID: id, Name: p.Name,
-		Detail: fmt.Sprintf("%s %s %s", matcher, timeout, p.Severity),
+		Detail: fmt.Sprintf("%s %s %s", canonicalMatcher, timeout, p.Severity),
 		Values: []string{p.Name, p.Matcher, timeout, p.Severity},
 	}
 }

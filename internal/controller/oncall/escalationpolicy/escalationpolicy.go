@@ -41,23 +41,27 @@ var Kind = child.Kind[*v1alpha1.EscalationPolicy]{
 // Setup starts the controller of EscalationPolicies.
 func Setup(mgr ctrl.Manager, o setup.Options) error { return child.Setup(mgr, o, Kind) }
 
-// policies implements child.Items.
+// policies implements child.Items for one reconcile. The controller calls List and Want first.
 type policies struct {
 	child.Unchecked
 
 	team *child.Team
 	mg   *v1alpha1.EscalationPolicy
+	// want is what Create and Update send. Want sets it.
 	want terdut.EscalationPolicy
-	// levels of the policy on the server.
-	levels int
+	// levelsOnServer is the number of levels for the status. List sets it.
+	levelsOnServer int
 }
 
 func (p *policies) List(ctx context.Context) ([]child.Item, error) {
 	policy, err := p.team.Client.EscalationPolicy(ctx, p.team.ID)
-	if err != nil || (len(policy.Levels) == 0 && policy.FallbackTopic == "") {
-		return nil, err // A repeat count alone can be the default of the server.
+	if err != nil {
+		return nil, err
 	}
-	p.levels = len(policy.Levels)
+	if len(policy.Levels) == 0 && policy.FallbackTopic == "" {
+		return nil, nil // It is empty. RepeatCount is ignored, because the server can have a default.
+	}
+	p.levelsOnServer = len(policy.Levels)
 	return []child.Item{p.item(*policy)}, nil
 }
 
@@ -89,11 +93,11 @@ func (p *policies) Delete(ctx context.Context, _ int64) error {
 }
 
 func (p *policies) Observed(child.Item) {
-	p.mg.Status.AtProvider = v1alpha1.EscalationPolicyObservation{TeamID: p.team.ID, Levels: int32(min(p.levels, math.MaxInt32))}
+	p.mg.Status.AtProvider = v1alpha1.EscalationPolicyObservation{TeamID: p.team.ID, Levels: int32(min(p.levelsOnServer, math.MaxInt32))}
 }
 
-// item returns a policy as an item. Its name is a digest, so that equal policies have the same
-// name.
+// item returns a policy as an item. A policy has no name, so a digest of its content serves both
+// to recognise it (Name) and to detect that it needs an update (Values).
 func (p *policies) item(v terdut.EscalationPolicy) child.Item {
 	b, _ := json.Marshal(v.Sorted()) // It has no type that can fail.
 	digest := fmt.Sprintf("%x", sha256.Sum256(b))

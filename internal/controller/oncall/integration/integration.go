@@ -1,11 +1,12 @@
 // Package integration reconciles Integrations. An integration receives alerts for a team at a
 // webhook URL, which the server shows once.
 //
-// The provider reserves the Secret before it creates the integration, and writes the webhook
-// afterwards. A reserved Secret without a webhook results from an interrupted create: no user ever
-// got this webhook, and the provider replaces the integration. If a user has deleted the Secret,
-// alerts may still arrive at the webhook. So the provider does not replace the integration, and
-// reports WebhookSecretLost.
+// The provider reserves a Secret before it creates the integration, and then writes the webhook to
+// it. The webhook can be missing for two reasons:
+//
+//   - The create was interrupted. No user has the webhook, so the provider replaces the integration.
+//   - A user has deleted the Secret or its content. Alerts may still arrive at the webhook, so the
+//     provider keeps the integration and reports WebhookSecretLost.
 package integration
 
 import (
@@ -27,7 +28,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// reasonReplaced is the reason of the event for a webhook that no longer works.
 const reasonReplaced event.Reason = "WebhookReplaced"
 
 // Kind describes Integrations.
@@ -48,7 +48,8 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	return child.Setup(mgr, o, Kind, setup.WatchSecrets(writersOfSecret))
 }
 
-// integrations implements child.Items.
+// integrations implements child.Items for one reconcile. The controller calls Want, Check, Prepare
+// and Create in this order.
 type integrations struct {
 	report.Reporter
 
@@ -57,7 +58,7 @@ type integrations struct {
 	mg   *v1alpha1.Integration
 	// secret is the Secret for the webhook. Want reads it.
 	secret *secret
-	// replaced is the integration that has another kind. Check sets it, and Create reports it.
+	// replaced is the old integration if the kind has changed. Check sets it, and Create reports it.
 	replaced *child.Item
 }
 
@@ -70,6 +71,7 @@ func (n *integrations) List(ctx context.Context) ([]child.Item, error) {
 	return items, err
 }
 
+// Want returns the integration that the spec describes. It also reads n.secret.
 func (n *integrations) Want(ctx context.Context) (i child.Item, err error) {
 	n.secret, err = n.readSecret(ctx)
 	return item(terdut.Integration{Name: n.name(), Kind: n.mg.Spec.ForProvider.Kind}), err
@@ -87,8 +89,8 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 		if n.secret.ownedByOther {
 			return false, n.secretConflict()
 		}
-		// If the integration exists, its create was interrupted, perhaps before the Secret was written.
-		return own != nil && !n.secret.writtenFor(own.ID), nil
+		createInterrupted := own != nil // It exists, but its id is not in the external name.
+		return createInterrupted && !n.secret.writtenFor(own.ID), nil
 	}
 	if n.secret.lostWebhook(own.ID) {
 		return false, report.Blocked(v1alpha1.ReasonWebhookSecretLost,
@@ -99,8 +101,8 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 		n.replaced = own
 		return true, nil
 	}
-	onlyReserved := !n.secret.complete // It has no webhook, and has not lost one.
-	return onlyReserved, nil
+	neverStored := !n.secret.complete // A webhook that was stored and then lost is handled above.
+	return neverStored, nil
 }
 
 func (n *integrations) Create(ctx context.Context) (child.Item, error) {

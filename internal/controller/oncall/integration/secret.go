@@ -39,20 +39,20 @@ type secret struct {
 	object *corev1.Secret
 	// ownedByOther is true if the Secret is not controlled by the Integration.
 	ownedByOther bool
-	// webhookOf is the id of the integration whose webhook is in the Secret. It is empty if the
+	// integrationID is the id of the integration whose webhook is in the Secret. It is empty if the
 	// Secret is only reserved.
-	webhookOf string
+	integrationID string
 	// complete is true if URL and key are set.
 	complete bool
 }
 
 // writtenFor reports whether the webhook of an integration was written to the Secret.
-func (s *secret) writtenFor(id int64) bool { return s.webhookOf == fmt.Sprint(id) }
+func (s *secret) writtenFor(id int64) bool { return s.integrationID == fmt.Sprint(id) }
 
 // lostWebhook reports whether a user has deleted or replaced the webhook of an existing integration.
 func (s *secret) lostWebhook(id int64) bool {
 	contentDeleted := !s.complete && s.writtenFor(id)
-	hasOtherWebhook := s.complete && s.webhookOf != "" && !s.writtenFor(id)
+	hasOtherWebhook := s.complete && s.integrationID != "" && !s.writtenFor(id)
 	return s.object == nil || s.ownedByOther || contentDeleted || hasOtherWebhook
 }
 
@@ -66,13 +66,14 @@ func (n *integrations) readSecret(ctx context.Context) (*secret, error) {
 		return nil, fmt.Errorf("cannot get Secret %q: %w", name.Name, err)
 	}
 	return &secret{
-		object: o, ownedByOther: !metav1.IsControlledBy(o, n.mg), webhookOf: o.GetAnnotations()[annotationWebhook],
+		object: o, ownedByOther: !metav1.IsControlledBy(o, n.mg), integrationID: o.GetAnnotations()[annotationWebhook],
 		complete: len(o.Data[keyURL]) > 0 && len(o.Data[keyKey]) > 0,
 	}, nil
 }
 
-// Prepare reserves the Secret: it creates it, or removes the annotation from an existing one. The
-// old webhook remains until it is replaced.
+// Prepare reserves the Secret: afterwards it exists and has no annotationWebhook. Otherwise, after
+// an interrupted create, the previous id in the annotation would look like a lost webhook. The data
+// of an existing Secret remains until writeWebhook replaces it.
 func (n *integrations) Prepare(ctx context.Context) error {
 	s := n.secret
 	switch {
@@ -92,7 +93,7 @@ func (n *integrations) Prepare(ctx context.Context) error {
 		return nil
 	case ptr.Deref(s.object.Immutable, false):
 		return report.Blocked(v1alpha1.ReasonConflict, "Secret %q is immutable: delete it", s.object.Name)
-	case s.webhookOf == "":
+	case s.integrationID == "": // It is reserved already.
 		return nil
 	}
 	previous := s.object.DeepCopy()

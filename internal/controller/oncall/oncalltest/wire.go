@@ -1,7 +1,6 @@
 package oncalltest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,7 +50,7 @@ func (w *Wire) KillAfter(n int) {
 // Dead reports whether the provider was killed.
 func (w *Wire) Dead() bool { return w.killAt > 0 && w.Count() >= w.killAt }
 
-// Sent returns the requests that wrote to the on-call server since the last call.
+// Sent returns the writes to the on-call server, such as "POST teams", and clears that list.
 func (w *Wire) Sent() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -95,9 +94,12 @@ func (w *Wire) RoundTrip(r *http.Request) (rsp *http.Response, err error) {
 			return err
 		})
 	}
-	if rsp != nil && (err != nil || rsp.Header.Get(Late) != "") {
+	if err == nil && rsp.Header.Get(Late) != "" {
+		err = context.DeadlineExceeded
+	}
+	if err != nil && rsp != nil { // The server has responded, but too late or to a killed provider.
 		_ = rsp.Body.Close()
-		return nil, cmp.Or(err, context.DeadlineExceeded)
+		return nil, err
 	}
 	return rsp, err
 }

@@ -122,7 +122,6 @@ func addReconciler[T setup.Object](w *World, kind func(ctrl.Manager, setup.Optio
 	w.reconcilers[reflect.TypeFor[T]()] = setup.NewReconciler(w.Manager, w.Options, kind(w.Manager, w.Options))
 }
 
-// A manager gives reconcilers their client and their event recorder.
 type manager struct {
 	xpfake.Manager
 	events *Recorder

@@ -30,7 +30,8 @@ var (
 	Absent   = managed.ExternalObservation{ResourceUpToDate: true}
 )
 
-// A Reporter reports on the objects of one kind, in a condition of this kind and in Ready.
+// A Reporter sets two conditions on the objects of one kind: Ready, and the kind's own Condition,
+// such as TeamReady.
 type Reporter struct {
 	Kind      string
 	Condition xpv2.ConditionType
@@ -52,7 +53,9 @@ func (r Reporter) MarkAvailable(mg setup.Object, reason xpv2.ConditionReason, me
 // MarkCreating sets the conditions for an external resource that does not exist yet. The error of
 // the last create remains visible until one is successful.
 func (r Reporter) MarkCreating(mg setup.Object) {
-	if c := mg.GetCondition(r.Condition); c.Status != corev1.ConditionUnknown || c.Reason == "" {
+	c := mg.GetCondition(r.Condition)
+	showsError := c.Status == corev1.ConditionUnknown && c.Reason != "" // markFailed has set it.
+	if !showsError {
 		setup.Mark(mg, setup.Condition(r.Condition, corev1.ConditionFalse, xpv2.ReasonCreating, ""))
 	}
 	setup.Mark(mg, xpv2.Creating())
@@ -110,12 +113,12 @@ type BlockedError struct {
 // Error implements error.
 func (e *BlockedError) Error() string { return e.Message }
 
-// Blocked returns a BlockedError whose reason connect.ReasonOf finds.
+// Blocked returns a BlockedError, wrapped so that connect.ReasonOf also returns its reason.
 func Blocked(reason xpv2.ConditionReason, format string, args ...any) error {
 	return connect.WithReason(&BlockedError{Reason: reason, Message: fmt.Sprintf(format, args...)}, reason)
 }
 
-// A Client is a managed.TypedExternalClient without the results that no on-call kind has.
+// A Client is like managed.TypedExternalClient, but Create, Update and Delete return only an error.
 type Client[T setup.Object] interface {
 	Observe(ctx context.Context, mg T) (managed.ExternalObservation, error)
 	Create(ctx context.Context, mg T) error

@@ -17,7 +17,6 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/oncall/report"
 )
 
-// Reasons of events.
 const (
 	reasonCreated        event.Reason = "CreatedTeam"
 	reasonTaken          event.Reason = "TookOverTeam"
@@ -69,7 +68,7 @@ func (e *external) runStep(ctx context.Context, mg *v1alpha1.Team, s step) error
 	case createAccount:
 		n, err := cl.CreateServiceAccount(ctx, accountName(mg, cred.TeamID), terdut.ScopeTeam, cred.TeamID)
 		if err != nil {
-			return err // The next observation finds an account whose creation was interrupted.
+			return err // If the account was created anyway, the next reconcile finds it by its name.
 		}
 		e.Event(mg, reasonAccount, "created service account %d of team %d", n.ID, cred.TeamID)
 		cred.SetKey(n.ID, n.Key, trigger(mg))
@@ -101,9 +100,9 @@ func (e *external) create(ctx context.Context, mg *v1alpha1.Team) error {
 	defer unlock()
 	firstAttempt := cred.PendingTeamName != name
 	if firstAttempt {
-		// Another object may have created it since Observe. A name that differs only in case counts
-		// as taken, because some servers ignore case: after an interruption, that team would look
-		// like the result of this create.
+		// Check again that the name is free: another object may have taken it since Observe. The name
+		// in lower case must be free too. Some servers store "Ops" as "ops", so after an interruption
+		// an existing team "ops" would be mistaken for the result of this create.
 		for _, n := range slices.Compact([]string{name, identity.Folded(name)}) {
 			t, err := e.server.Client.FindTeam(ctx, n)
 			if err != nil {
@@ -164,13 +163,14 @@ func (e *external) takeOver(ctx context.Context, mg *v1alpha1.Team) error {
 	return nil
 }
 
-// setTeam sets the team and the server in the credential.
-func (e *external) setTeam(name string, t *terdut.Team) {
+// setTeam sets the team and the server in e.cred, without saving it. sentName is the name that the
+// provider has sent, which the server may have normalised to t.Name.
+func (e *external) setTeam(sentName string, t *terdut.Team) {
 	cred := e.cred
 	if cred.TeamID == 0 {
 		cred.Incarnation = string(uuid.NewUUID()) // It distinguishes a recreated team with the same id.
 	}
-	cred.TeamID, cred.TeamName, cred.TeamNameOnServer = t.ID, name, t.Name
+	cred.TeamID, cred.TeamName, cred.TeamNameOnServer = t.ID, sentName, t.Name
 	cred.PendingTeamName = ""
 	e.setServer()
 }
@@ -228,7 +228,7 @@ func (e *external) revokeKeys(ctx context.Context, mg *v1alpha1.Team) error {
 	if err != nil {
 		return err
 	}
-	if keys.Unsupported {
+	if keys.Unsupported { // The server cannot list keys, so only the retired key is known.
 		keys.IDs = []int64{cred.RetiredKeyID}
 	}
 	others := slices.DeleteFunc(keys.IDs, func(id int64) bool { return id == cred.KeyID })
@@ -236,7 +236,7 @@ func (e *external) revokeKeys(ctx context.Context, mg *v1alpha1.Team) error {
 		return err
 	}
 	if cred.RetiredKeyID == 0 {
-		return nil
+		return nil // The credential has not changed.
 	}
 	if err := cred.ForgetRetiredKey(ctx, cl); err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/ryuvia/provider-terdut/apis/oncall/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/terdut"
@@ -31,7 +32,6 @@ const (
 	setGroups     step = "set OIDC groups"
 )
 
-// A plan has the changes for a Team.
 type plan struct {
 	steps []step
 	// teamOnServer is the object's team as the server has returned it. It is nil until it exists.
@@ -49,15 +49,15 @@ func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f
 		return plan{}, err
 	}
 	name := nameOf(mg)
-	needsName := team == nil || !hasName(cred, team, name)
-	for _, other := range f.teams {
-		if needsName && other.Name == name {
-			hint := ""
-			if team == nil {
-				hint = fmt.Sprintf(", or set the external name to %d to take the team over", other.ID)
-			}
-			return plan{}, report.Blocked(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName%s", other.ID, name, hint)
+	isMissing := team == nil
+	needsRename := !isMissing && !hasName(cred, team, name)
+	nameHolder := slices.IndexFunc(f.teams, func(t terdut.Team) bool { return t.Name == name })
+	if (isMissing || needsRename) && nameHolder >= 0 {
+		id, hint := f.teams[nameHolder].ID, ""
+		if isMissing {
+			hint = fmt.Sprintf(", or set the external name to %d to take the team over", id)
 		}
+		return plan{}, report.Blocked(v1alpha1.ReasonConflict, "team %d already has the name %q: choose another displayName%s", id, name, hint)
 	}
 
 	p := plan{teamOnServer: team}
@@ -66,20 +66,20 @@ func decide(mg *v1alpha1.Team, cred *credential.Credential, s *connect.Server, f
 			p.steps = append(p.steps, s)
 		}
 	}
-	// Delete the account of a deleted team first, because createTeam forgets the ids of its keys.
-	hasAccount := f.account != nil && team != nil && f.account.TeamID == team.ID
-	addIf(f.account != nil && !hasAccount, deleteAccount)
+	// An account that is left from a deleted team goes first, because createTeam forgets its key ids.
+	hasAccount := !isMissing && f.account != nil && f.account.TeamID == team.ID
+	hasLeftoverAccount := f.account != nil && !hasAccount
+	addIf(hasLeftoverAccount, deleteAccount)
 
-	if team == nil {
+	if isMissing {
 		p.steps = append(p.steps, createTeam)
 		p.recreateReason = recreateReason(cred, s)
-		team = &terdut.Team{} // A new team has no groups.
 	} else {
-		addIf(cred.TeamID == 0, takeOverTeam)
-		addIf(needsName, renameTeam)
-		storedByOtherStep := cred.TeamID == 0 || needsName
-		credentialUpToDate := cred.TeamName == name && cred.TeamNameOnServer == team.Name && cred.ServerInfo == s.ServerInfo
-		addIf(!storedByOtherStep && !credentialUpToDate, storeTeam)
+		needsTakeOver := cred.TeamID == 0
+		credentialOutdated := cred.TeamName != name || cred.TeamNameOnServer != team.Name || cred.ServerInfo != s.ServerInfo
+		addIf(needsTakeOver, takeOverTeam)
+		addIf(needsRename, renameTeam)
+		addIf(credentialOutdated && !needsTakeOver && !needsRename, storeTeam) // Those two steps store it too.
 	}
 
 	addIf(!hasAccount, createAccount)
@@ -105,7 +105,7 @@ func recreateReason(cred *credential.Credential, s *connect.Server) string {
 	return fmt.Sprintf("team %d was deleted on the server", cred.TeamID)
 }
 
-// hasName reports whether a team has a name, or the form in which the server has stored that name.
+// hasName reports whether a team has this name, or what the server made of it, such as "ops" for "Ops".
 func hasName(cred *credential.Credential, t *terdut.Team, name string) bool {
 	return t.Name == name || (cred.TeamName == name && cred.TeamNameOnServer == t.Name)
 }
@@ -184,6 +184,9 @@ func groupsToSet(mg *v1alpha1.Team, cred *credential.Credential, t *terdut.Team)
 	o := mg.Spec.ForProvider.OIDC
 	if o == nil {
 		return nil, nil
+	}
+	if t == nil {
+		t = &terdut.Team{} // The team will be created without groups.
 	}
 	if t.HidesGroups {
 		if mg.GetAnnotations()[annotationGroups] == encodeGroups(cred, o) {

@@ -24,8 +24,9 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) error {
 	return e.store.Delete(ctx, e.cred)
 }
 
-// deleteOrOrphan deletes the team. If the provider config is deleted too, an unreachable server may
-// never come back. So it orphans the team after the grace period, or at once if it has no key.
+// deleteOrOrphan deletes the team. It orphans the team only if the provider config is deleted too,
+// because then the server may never come back: at once if there is no API key, or after the grace
+// period if the server cannot be used.
 func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error {
 	configDeleted := connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting)
 	if e.configErr != nil {
@@ -41,11 +42,10 @@ func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error 
 	if hasKey {
 		err = e.deleteFromServer(ctx, mg)
 	}
-	if err == nil || !cannotUseServer(err) {
-		e.outages.Reset(e.cred.Endpoint)
-		return err
-	}
-	if configDeleted && (!hasKey || e.outages.GracePeriodExpired(e.cred.Endpoint)) {
+	isOutage := err != nil && cannotUseServer(err)
+	if !isOutage {
+		e.outages.Reset(e.cred.Endpoint) // The next outage starts a new grace period.
+	} else if configDeleted && (!hasKey || e.outages.GracePeriodExpired(e.cred.Endpoint)) {
 		e.Orphaned(mg, err)
 		return nil
 	}
@@ -67,7 +67,7 @@ func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) erro
 	if serverWasReset(e.cred, e.server) {
 		return nil // The team is gone, and its id may belong to another team now.
 	}
-	team, err := e.findTeamToDelete(ctx, mg) // This also fills e.facts.
+	team, err := e.gatherForDelete(ctx, mg)
 	if err != nil {
 		return err
 	}
@@ -85,20 +85,21 @@ func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) erro
 		}
 	}
 	// Read the server again to verify the result.
-	if team, err = e.findTeamToDelete(ctx, mg); err != nil {
+	if team, err = e.gatherForDelete(ctx, mg); err != nil {
 		return err
 	}
 	keysRevoked := !e.facts.keyWorks && len(e.facts.keys) == 0
-	if team == nil && (e.facts.account == nil || keysRevoked) {
+	accountRemoved := e.facts.account == nil || keysRevoked
+	if team == nil && accountRemoved {
 		return nil
 	}
-	// The next reconcile deletes again. This reason is only for the condition, and orphans nothing.
+	// The next reconcile deletes again. Despite its reason, this is not an outage for cannotUseServer.
 	return connect.WithReason(errors.New("the team or its service account still exists after it was deleted"), v1alpha1.ReasonUnreachable)
 }
 
-// findTeamToDelete reads e.facts from the server. It returns nil if the team is gone or may have
-// another owner.
-func (e *external) findTeamToDelete(ctx context.Context, mg *v1alpha1.Team) (*terdut.Team, error) {
+// gatherForDelete reads e.facts from the server, and returns the team to delete. That is nil if the
+// team is gone or may have another owner.
+func (e *external) gatherForDelete(ctx context.Context, mg *v1alpha1.Team) (*terdut.Team, error) {
 	if err := e.gather(ctx, mg); err != nil {
 		return nil, err
 	}
@@ -110,8 +111,8 @@ func (e *external) findTeamToDelete(ctx context.Context, mg *v1alpha1.Team) (*te
 	return team, err
 }
 
-// deleteTeam deletes the team. If the server refuses that because the service account exists, the
-// account is deleted first, unless other objects need it.
+// deleteTeam deletes the team. Some servers refuse that while its service account exists. It then
+// deletes the account and tries again, unless a policy, switch or integration still needs its key.
 func (e *external) deleteTeam(ctx context.Context, mg *v1alpha1.Team, t *terdut.Team) error {
 	err := e.server.Client.DeleteTeam(ctx, t.ID)
 	if terdut.IsConflict(err) && e.facts.account != nil {

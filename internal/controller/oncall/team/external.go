@@ -73,7 +73,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.Team) (managed.Exte
 func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Team) (managed.ExternalObservation, error) {
 	t, err := e.observedTeam(ctx, mg)
 	if err != nil || t == nil {
-		return managed.ExternalObservation{}, err
+		return managed.ExternalObservation{ResourceExists: false}, err
 	}
 	mg.Status.AtProvider.TeamID, mg.Status.AtProvider.ServerEndpoint = t.ID, e.server.Endpoint
 	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")

@@ -19,8 +19,8 @@ import (
 type facts struct {
 	// teams are the candidates: those with the id, the previous name or the new name of the Team.
 	teams []terdut.Team
-	// managedBy has the other Team objects that manage these teams, by id of the team. They are only
-	// read while this object has no team.
+	// managedBy maps the id of a candidate to the name of another Team object that manages it, or to
+	// an empty string. It is filled only while this object has no team.
 	managedBy map[int64]string
 	// account is the service account that the provider has created for the team, or nil.
 	account *terdut.ServiceAccount
@@ -30,7 +30,6 @@ type facts struct {
 	keyWorks bool
 }
 
-// team returns the candidate with an id, or nil.
 func (f facts) team(id int64) *terdut.Team {
 	if i := slices.IndexFunc(f.teams, func(t terdut.Team) bool { return t.ID == id }); i >= 0 {
 		return &f.teams[i]
@@ -113,13 +112,14 @@ func (e *external) gatherTeams(ctx context.Context, mg *v1alpha1.Team) error {
 	return terdut.IgnoreNotFound(err)
 }
 
-// candidateID returns the stored id of the team, or 0. If the object has not created a team, a user
-// can set the external name to the id of a team to take over.
+// candidateID returns the id of the team to read, or 0. It is the stored id, except for a new
+// object: there, a user can set the external name to the id of a team to take over.
 func candidateID(mg *v1alpha1.Team, cred *credential.Credential) (int64, error) {
-	if cred.TeamID != 0 || cred.PendingTeamName != "" || meta.WasDeleted(mg) {
-		return cred.TeamID, nil
+	isNew := cred.TeamID == 0 && cred.PendingTeamName == "" // It has no team, and has sent no create.
+	if isNew && !meta.WasDeleted(mg) {
+		return identity.ExternalID(mg)
 	}
-	return identity.ExternalID(mg)
+	return cred.TeamID, nil
 }
 
 // candidateNames returns the stored name of the team, and the name in the spec if that is new.
@@ -153,7 +153,8 @@ func (e *external) otherOwner(ctx context.Context, mg *v1alpha1.Team, id int64) 
 		if err := e.kube.Get(ctx, n, t); err != nil && !kerrors.IsNotFound(err) {
 			return "", fmt.Errorf("cannot get Team %q: %w", n, err)
 		}
-		if t.GetUID() == c.Owner.UID && c.Owner.UID != mg.GetUID() {
+		ownerExists := t.GetUID() == c.Owner.UID // A credential can outlive its Team.
+		if ownerExists && c.Owner.UID != mg.GetUID() {
 			return n.String(), nil
 		}
 	}

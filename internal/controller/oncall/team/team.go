@@ -11,7 +11,7 @@
 //	a name, without an id   a team with the name     take it over, create the account
 //	an id                   this team                rename, rotate the key, set groups, if necessary
 //	an id                   no such team             create team and account again
-//	an id                   another team with it     none: Conflict
+//	an id                   another team at that id  none: Conflict
 package team
 
 import (
