@@ -25,10 +25,7 @@ import (
 
 // Limits of an evaluation.
 const (
-	// MaxRules is the maximum number of rules. A contract needs at least one.
-	MaxRules = 256
-
-	// MaxPatternBytes is the maximum length of a pattern.
+	MaxRules        = 256
 	MaxPatternBytes = 1024
 
 	// MaxValueBytes is the maximum size of a value. Larger values are not read.
@@ -178,7 +175,6 @@ func (res *Result) warning(key string, rule string, reason Reason) {
 	res.Warnings = append(res.Warnings, Violation{Key: key, Rule: rule, Reason: reason})
 }
 
-// sorted returns the result with sorted lists without duplicates.
 func (res Result) sorted() Result {
 	byKey := func(a, b Violation) int {
 		return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Reason, b.Reason))

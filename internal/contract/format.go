@@ -58,7 +58,7 @@ func parsePEM(value []byte) ([]*pem.Block, bool) {
 		if len(trimmed) == 0 {
 			return blocks, len(blocks) > 0
 		}
-		space := rest[:len(rest)-len(trimmed)]
+		space := rest[:len(rest)-len(trimmed)] // A block must start at the beginning of a line.
 		indented := bytes.HasSuffix(space, []byte(" ")) || bytes.HasSuffix(space, []byte("\t"))
 		if indented || !bytes.HasPrefix(trimmed, pemBegin) {
 			return nil, false

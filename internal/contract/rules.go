@@ -13,7 +13,6 @@ import (
 // This file validates the rules of a contract before any data is read.
 
 const (
-	// maxVariableLength is the maximum length of the name of an environment variable.
 	maxVariableLength = 253
 
 	// Compiling a pattern counts as much as matching it against patternOverhead bytes.

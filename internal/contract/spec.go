@@ -12,11 +12,8 @@ import (
 
 // Limits of a contract.
 const (
-	// MaxWorkloads is the maximum number of workloads.
-	MaxWorkloads = 32
-
-	// MaxContainers is the maximum number of containers of a workload.
-	MaxContainers = 16
+	MaxWorkloads  = 32
+	MaxContainers = 16 // For each workload.
 )
 
 // How containers must read a Secret into their environment. The default is ConsumptionAny.
@@ -114,12 +111,14 @@ func (s Spec) Check(versions []string) Result {
 // injectable reports whether variables can be added to all workloads. Their containers must be
 // named, so that no other container gets the Secret.
 func (s Spec) injectable() bool {
-	unsupported := func(w Workload) bool {
+	for _, w := range s.WorkloadRefs {
 		namesMainContainers := len(w.Containers) > 0 && !w.IncludeInitContainers
-		return w.APIVersion != "apps/v1" || !namesMainContainers || w.Consumption == ConsumptionEnvFrom
+		if w.APIVersion != "apps/v1" || !namesMainContainers || w.Consumption == ConsumptionEnvFrom {
+			return false
+		}
 	}
 	notPortable := func(r Rule) bool { return !PortableVariable(r.Variable()) }
-	return len(s.WorkloadRefs) > 0 && !slices.ContainsFunc(s.WorkloadRefs, unsupported) && !slices.ContainsFunc(s.RequiredKeys, notPortable)
+	return len(s.WorkloadRefs) > 0 && !slices.ContainsFunc(s.RequiredKeys, notPortable)
 }
 
 func validWorkloads(workloads []Workload) bool {

@@ -14,22 +14,22 @@ var byteOrderMarks = [][]byte{{0xEF, 0xBB, 0xBF}, {0xFF, 0xFE}, {0xFE, 0xFF}}
 // checkPlainText reports mistakes that editors and terminals do not show. It does not report their
 // position or number.
 func (res *Result) checkPlainText(r Rule, value []byte) {
-	check := func(found bool, reason Reason) {
+	violationIf := func(found bool, reason Reason) {
 		if found {
 			res.violation(r.Name, RulePlainText, reason)
 		}
 	}
 
-	rest := value
+	withoutMark := value
 	for _, mark := range byteOrderMarks {
 		if bytes.HasPrefix(value, mark) {
 			res.violation(r.Name, RulePlainText, ReasonLeadingByteOrderMark)
-			rest = value[len(mark):]
+			withoutMark = value[len(mark):]
 			break
 		}
 	}
-	check(bytes.IndexByte(value, 0) >= 0, ReasonNULByte)
-	check(!utf8.Valid(value), ReasonNotUTF8)
+	violationIf(bytes.IndexByte(value, 0) >= 0, ReasonNULByte)
+	violationIf(!utf8.Valid(value), ReasonNotUTF8)
 
 	// Newlines at the end of PEM, and white space and quotes around JSON, belong to the syntax.
 	_, isPEM := parsePEM(value)
@@ -37,13 +37,13 @@ func (res *Result) checkPlainText(r Rule, value []byte) {
 		return
 	}
 
-	check(bytes.HasSuffix(rest, []byte("\r")) || bytes.HasSuffix(rest, []byte("\r\n")), ReasonTrailingCarriageReturn)
-	check(bytes.HasSuffix(rest, []byte("\n")) && !bytes.HasSuffix(rest, []byte("\r\n")), ReasonTrailingNewline)
+	violationIf(bytes.HasSuffix(withoutMark, []byte("\r")) || bytes.HasSuffix(withoutMark, []byte("\r\n")), ReasonTrailingCarriageReturn)
+	violationIf(bytes.HasSuffix(withoutMark, []byte("\n")) && !bytes.HasSuffix(withoutMark, []byte("\r\n")), ReasonTrailingNewline)
 
-	line := bytes.TrimRight(rest, "\r\n")
+	line := bytes.TrimRight(withoutMark, "\r\n")
 	text := bytes.TrimFunc(line, invisible)
-	check(len(text) != len(line), ReasonSurroundingSpace)
-	check(quoted(text), ReasonSurroundingQuotes)
+	violationIf(len(text) != len(line), ReasonSurroundingSpace)
+	violationIf(quoted(text), ReasonSurroundingQuotes)
 	if doubleBase64(text) {
 		res.warning(r.Name, RulePlainText, ReasonDoubleBase64)
 	}

@@ -25,8 +25,8 @@ const (
 	maxHostNames   = 32
 	maxWarningDays = 3650
 
-	// Larger values are not parsed: the time to check a key grows much faster than its size. The
-	// largest RSA key that Go's TLS accepts has less than 5 KiB.
+	// Larger values are not parsed: the time to check a private key grows much faster than its
+	// size. The largest RSA key that Go's TLS accepts has less than 5 KiB.
 	maxCertificates     = 1024
 	maxCertificateBytes = 64 << 10
 	maxPrivateKeyBytes  = 8 << 10
@@ -65,23 +65,17 @@ func (res *Result) checkTLS(r Rule, readable, data map[string][]byte, now time.T
 		return
 	}
 
-	// A private key that exists but is not readable is too large. That was already reported.
-	keyReason := ReasonNone
-	if _, exists := data[privateKeyName(r)]; !exists {
-		keyReason = ReasonTLSPrivateKeyMissing
-	} else if privateKey, ok := readable[privateKeyName(r)]; ok {
-		keyReason = matchKey(certs, privateKey)
-	}
-	if keyReason != ReasonNone {
-		res.violation(r.Name, RuleTLS, keyReason)
+	privateKeyReason := checkPrivateKey(privateKeyName(r), certs, readable, data)
+	if privateKeyReason != ReasonNone {
+		res.violation(r.Name, RuleTLS, privateKeyReason)
 	}
 	for _, c := range certs {
-		if reason := res.validity(c, now); reason != ReasonNone {
+		if reason := res.checkValidity(c, now); reason != ReasonNone {
 			res.violation(r.Name, RuleTLS, reason)
 		}
 	}
 	res.addExpiry(r.Name, slices.MinFunc(certs, byExpiry).NotAfter, options, now)
-	if keyReason != ReasonTLSLeafNotFirst {
+	if privateKeyReason != ReasonTLSLeafNotFirst { // Otherwise checkChain would check the wrong leaf.
 		res.checkChain(r.Name, certs, options.HostNames)
 	}
 }
@@ -95,9 +89,9 @@ func validTLS(t *v1alpha1.TLSRule, name string) bool {
 		return len(t.HostNames) == 0 // PrivateKey is ignored, because it has a default.
 	}
 	isServer := t.Use == "" || t.Use == TLSServer
-	keyValid := t.PrivateKey == "" || (ValidKey(t.PrivateKey) && t.PrivateKey != name)
+	privateKeyValid := t.PrivateKey == "" || (ValidKey(t.PrivateKey) && t.PrivateKey != name)
 	hostsValid := len(t.HostNames) <= maxHostNames && !slices.ContainsFunc(t.HostNames, invalidHost)
-	return isServer && keyValid && hostsValid
+	return isServer && privateKeyValid && hostsValid
 }
 
 // invalidHost reports whether a host is neither an IP address nor a DNS name or wildcard.
@@ -159,7 +153,7 @@ func (res *Result) checkChain(key string, certs []*x509.Certificate, hostNames [
 func (res *Result) checkCABundle(key string, certs []*x509.Certificate, options *v1alpha1.TLSRule, now time.Time) {
 	var invalid []Reason
 	for _, c := range certs {
-		if reason := res.validity(c, now); reason != ReasonNone {
+		if reason := res.checkValidity(c, now); reason != ReasonNone {
 			invalid = append(invalid, reason)
 		}
 		if !c.IsCA && !bytes.Equal(c.RawIssuer, c.RawSubject) {
@@ -193,15 +187,15 @@ func (res *Result) addExpiry(key string, notAfter time.Time, options *v1alpha1.T
 	}
 }
 
-// changesAt adds a time at which the result can change.
+// changesAt sets NextChange to t, if t is the earliest change in the future so far.
 func (res *Result) changesAt(t, now time.Time) {
 	if t.After(now) && (res.NextChange.IsZero() || t.Before(res.NextChange)) {
 		res.NextChange = t.UTC()
 	}
 }
 
-// validity returns ReasonNone if a certificate is valid now, and notes when that changes.
-func (res *Result) validity(c *x509.Certificate, now time.Time) Reason {
+// checkValidity returns ReasonNone if a certificate is valid now. It also updates NextChange.
+func (res *Result) checkValidity(c *x509.Certificate, now time.Time) Reason {
 	res.changesAt(c.NotBefore, now)
 	res.changesAt(c.NotAfter.Add(time.Nanosecond), now) // At NotAfter it is still valid.
 	switch {
@@ -213,8 +207,15 @@ func (res *Result) validity(c *x509.Certificate, now time.Time) Reason {
 	return ReasonNone
 }
 
-// matchKey returns ReasonNone if the private key belongs to the first certificate.
-func matchKey(certs []*x509.Certificate, value []byte) Reason {
+// checkPrivateKey returns ReasonNone if the named private key belongs to the first certificate.
+func checkPrivateKey(name string, certs []*x509.Certificate, readable, data map[string][]byte) Reason {
+	if _, exists := data[name]; !exists {
+		return ReasonTLSPrivateKeyMissing
+	}
+	value, ok := readable[name]
+	if !ok {
+		return ReasonNone // It is too large, which readableValues has reported.
+	}
 	public, ok := publicKey(value)
 	if !ok {
 		return ReasonTLSPrivateKeyInvalid

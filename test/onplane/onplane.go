@@ -1,4 +1,5 @@
-// Package onplane runs the tests of a package on their own control plane with the product.
+// Package onplane runs the tests of a package on their own control plane with the product: the
+// provider and its composition functions.
 package onplane
 
 import (
@@ -50,8 +51,8 @@ func (o Tests) run(m *testing.M) (int, error) {
 	}
 	flag.Parse()
 	ctrl.SetLogger(logr.Discard())
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-	defer stop()
+	ctx, stopCatchingSignals := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
+	defer stopCatchingSignals()
 
 	dir, err := os.MkdirTemp("", "terdut-"+o.Name+"-")
 	if err != nil {
@@ -70,8 +71,8 @@ func (o Tests) run(m *testing.M) (int, error) {
 		return 0, err // It names the folder with the logs.
 	}
 	o.Started(Product{p})
-	// From now on, an interrupt ends the tests and all processes of the plane immediately.
-	stop()
+	// From now on, an interrupt ends the tests and the control plane immediately.
+	stopCatchingSignals()
 
 	code := m.Run()
 	p.Stop() // Running processes would write to the directory after its removal.

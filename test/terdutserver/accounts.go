@@ -63,17 +63,18 @@ func createAccount(c *call) response {
 	}
 	in.ID = c.nextID("service-account")
 	c.ServiceAccounts = append(c.ServiceAccounts, in)
-	out, key := object{"id": in.ID, "name": in.Name, "scope": in.Scope, "team_id": in.TeamID}, Key{AccountID: in.ID}
+	out := object{"id": in.ID, "name": in.Name, "scope": in.Scope, "team_id": in.TeamID}
+	issueKey := func() issuedKey { return c.issue(Key{AccountID: in.ID}) }
 	switch c.variant.Keys {
 	case KeyNone: // The client must create a key with another request.
 	case KeyText:
-		out["key"] = c.issue(key).Key
+		out["key"] = issueKey().Key
 	case KeyAPIKey:
-		out["api_key"] = c.issue(key)
+		out["api_key"] = issueKey()
 	case KeyNested:
-		out = object{"service_account": in, "api_key": c.issue(key)}
+		out = object{"service_account": in, "api_key": issueKey()}
 	default:
-		out["key"] = c.issue(key)
+		out["key"] = issueKey()
 	}
 	return created(out)
 }
@@ -83,7 +84,6 @@ func deleteAccount(c *call) response {
 	return noContent
 }
 
-// removeAccount deletes an account with its keys.
 func (c *call) removeAccount(id int64) {
 	c.Keys = slices.DeleteFunc(c.Keys, func(k Key) bool { return k.AccountID == id })
 	c.ServiceAccounts = slices.DeleteFunc(c.ServiceAccounts, func(a ServiceAccount) bool { return a.ID == id })

@@ -19,8 +19,8 @@ type Fault struct {
 	// Times is how many requests get the fault. 0 is unlimited.
 	Times int
 
-	// Commit carries the request out in spite of the fault. A request with only a delay is always
-	// carried out.
+	// Commit stores the changes of a request in spite of Drop or Status. With other faults, they are
+	// always stored.
 	Commit bool
 	// Delay before the response.
 	Delay time.Duration
@@ -81,12 +81,13 @@ func (s *Server) SetModes(m Modes) {
 	s.modes = m
 }
 
-// faultFor returns the fault for a request. The zero Fault changes nothing. The caller holds s.mu.
-func (s *Server) faultFor(r Request) Fault {
+// nextFault counts a request, and returns its fault or else the zero Fault. The caller holds s.mu.
+func (s *Server) nextFault(r Request) Fault {
 	for _, f := range s.faults {
 		if r.matches(f.Method, f.Route, "") {
 			f.matched++
-			if f.matched > f.Skip && (f.Times == 0 || f.matched <= f.Skip+f.Times) {
+			usedUp := f.Times != 0 && f.matched > f.Skip+f.Times
+			if f.matched > f.Skip && !usedUp {
 				return *f
 			}
 		}

@@ -99,9 +99,9 @@ func (s *State) identify(r *http.Request) caller {
 // serve authorizes a call, finds the team or the account in its path, and runs the handler.
 func (r route) serve(c *call) response {
 	c.team, c.account = c.teamByID(c.id("team")), c.accountByID(c.id("account"))
-	account := c.caller.account
-	lacksInstanceScope := r.access == instanceKey && account.Scope == ScopeTeam
-	lacksTeamScope := r.access == teamKey && account.ID != 0 && account.TeamID != c.id("team")
+	isAdmin := c.caller.account.ID == 0
+	lacksInstanceScope := r.access == instanceKey && c.caller.account.Scope == ScopeTeam
+	lacksTeamScope := r.access == teamKey && !isAdmin && c.caller.account.TeamID != c.id("team")
 	teamMissing := c.team == nil && c.request.PathValue("team") != ""
 	accountMissing := c.account == nil && c.request.PathValue("account") != ""
 	switch {

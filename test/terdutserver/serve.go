@@ -31,7 +31,6 @@ type response struct {
 	next string
 }
 
-// An object is a JSON object.
 type object = map[string]any
 
 var (
@@ -55,7 +54,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.Serve
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	req := Request{Method: r.Method, Route: strings.TrimPrefix(r.Pattern, r.Method+" ")}
 	s.mu.Lock()
-	fault := s.faultFor(req)
+	fault := s.nextFault(req)
 	c := &call{request: r, modes: s.modes, variant: s.variant, baseURL: s.baseURL}
 	s.mu.Unlock()
 

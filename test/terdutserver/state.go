@@ -109,7 +109,6 @@ func newState() *State {
 	return &State{Sequences: map[string]int64{}, Policies: map[int64]Policy{}}
 }
 
-// nextID returns a new id for a kind of object.
 func (s *State) nextID(kind string) int64 {
 	s.Sequences[kind]++
 	return s.Sequences[kind]

@@ -50,7 +50,11 @@ func setGroups(c *call) response {
 func deleteTeam(c *call) response {
 	id := c.team.ID
 	switches, integrations := filter(c.Switches, c.teamOwnsSwitch), filter(c.Integrations, c.teamOwnsIntegration)
-	accounts := filter(c.ServiceAccounts, func(a ServiceAccount) bool { return a.TeamID == id && !c.variant.KeepAccounts })
+	var accounts []ServiceAccount // Those that are deleted with the team.
+	if !c.variant.KeepAccounts {
+		accounts = filter(c.ServiceAccounts, func(a ServiceAccount) bool { return a.TeamID == id })
+	}
+	// Accounts block the deletion only if the API has a route to delete them first.
 	inUse := len(switches)+len(integrations) > 0 || (c.variant.AccountDeletion && len(accounts) > 0)
 	if c.modes.RefuseDeletes && inUse {
 		return refuse(http.StatusConflict,
@@ -98,7 +102,8 @@ func setPolicy(c *call) response {
 			return invalid("timeout must be a positive number of whole seconds")
 		}
 		for _, t := range l.Targets {
-			if t != (Target{Kind: "oncall"}) && (t.Kind != "user" || c.userByID(t.UserID) == nil) {
+			isOncall, isUser := t == Target{Kind: "oncall"}, t.Kind == "user" && c.userByID(t.UserID) != nil
+			if !isOncall && !isUser {
 				return invalid("a target must be oncall or an existing user")
 			}
 		}

@@ -19,12 +19,12 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
-// A Target is the Secret that a template must consume, and how.
+// A Target is the Secret that a template must consume, and how. It must come from a valid spec.
 type Target struct {
 	// Secret is the name of the Secret.
 	Secret string
 
-	// Rules of the contract. Like all fields, they must come from a valid spec.
+	// Rules has one rule for each key of the Secret that the contract names.
 	Rules []contract.Rule
 
 	// Containers that must consume the Secret, by name. The default is all. Init containers count
@@ -56,8 +56,8 @@ var reasonsByImportance = []contract.Reason{
 // Check checks that each selected container consumes the Secret:
 //
 //   - ConsumptionEnvVars needs a variable with a secretKeyRef for each required key.
-//   - ConsumptionEnvFrom needs an envFrom with the Secret, without a prefix. Variables can replace some keys.
-//   - ConsumptionAny needs one of both for each required key.
+//   - ConsumptionEnvFrom needs an envFrom with the Secret, without a prefix. env can also set keys.
+//   - ConsumptionAny needs either a variable or an envFrom for each required key.
 //
 // A variable with the name of a key and another source is always a conflict. References to required
 // keys must not be optional. The status has all findings, sorted, and the most important reason.
@@ -106,9 +106,9 @@ type container struct {
 	findings []Finding
 }
 
-// add adds a finding. The format is its path below the container.
-func (c *container) add(reason contract.Reason, format string, args ...any) {
-	c.findings = append(c.findings, Finding{Path: c.path + fmt.Sprintf(format, args...), Reason: reason})
+// add adds a finding. Its path is relative to the container.
+func (c *container) add(reason contract.Reason, pathFormat string, args ...any) {
+	c.findings = append(c.findings, Finding{Path: c.path + fmt.Sprintf(pathFormat, args...), Reason: reason})
 }
 
 // selectContainers returns the containers that must consume the Secret, and findings about missing

@@ -14,28 +14,33 @@ import (
 
 // check adds findings if the container does not consume the Secret.
 func (c *container) check(target Target) {
-	var envFrom []contract.Rule // Rules for keys that only an envFrom can set.
+	envFromAllowed := target.Consumption != contract.ConsumptionEnvVars
+	var envFromRules []contract.Rule // Rules for keys that only an envFrom can set.
 	for _, r := range target.Rules {
-		variable := r.Variable()
-		if target.Consumption == contract.ConsumptionEnvFrom && !inEnv(c.Container, variable) {
-			variable = r.Name // An envFrom always uses the name of the key.
-		}
+		variable := c.expectedVariable(r, target.Consumption)
 		switch {
 		case inEnv(c.Container, variable):
 			c.checkVariable(variable, target.Secret, r)
-		case target.Consumption != contract.ConsumptionEnvVars && variable == r.Name:
-			envFrom = append(envFrom, r)
+		case envFromAllowed && variable == r.Name: // An envFrom cannot rename a key.
+			envFromRules = append(envFromRules, r)
 		case r.IsRequired():
-			// The mode does not allow envFrom, or envFrom cannot give the variable its name.
 			c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", variable)
 		}
 	}
-	if target.Consumption != contract.ConsumptionEnvVars {
-		c.checkEnvFrom(target, envFrom)
+	if envFromAllowed {
+		c.checkEnvFrom(target, envFromRules)
 	}
 }
 
-// inEnv reports whether env has a variable with the name.
+// expectedVariable returns the variable that must have the key of a rule: the rule's envName, or
+// else the name of the key. ConsumptionEnvFrom ignores an envName that is not in env.
+func (c *container) expectedVariable(r contract.Rule, consumption string) string {
+	if consumption == contract.ConsumptionEnvFrom && !inEnv(c.Container, r.Variable()) {
+		return r.Name
+	}
+	return r.Variable()
+}
+
 func inEnv(c corev1.Container, name string) bool {
 	return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == name })
 }
@@ -48,7 +53,7 @@ func (c *container) checkVariable(name, secret string, r contract.Rule) {
 	switch {
 	case slices.ContainsFunc(c.Env, conflicts):
 		c.add(contract.ReasonEnvConflict, ".env[%s]", name)
-	case r.IsRequired() && slices.ContainsFunc(c.Env, optional):
+	case r.IsRequired() && slices.ContainsFunc(c.Env, optional): // Without conflicts, each has a secretKeyRef.
 		c.add(contract.ReasonOptionalReferenceNotAllowed, ".env[%s]", name)
 	}
 }
@@ -57,7 +62,7 @@ func (c *container) checkVariable(name, secret string, r contract.Rule) {
 // key is required, or if the consumption mode is EnvFrom.
 func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 	required := slices.ContainsFunc(rules, contract.Rule.IsRequired)
-	last, lastPrefixed := -1, -1 // Indexes of the last envFrom with the Secret, without and with a prefix.
+	lastUnprefixed, lastPrefixed := -1, -1 // Indexes in c.EnvFrom of references to the Secret.
 	allOptional := true
 	for i, source := range c.EnvFrom {
 		if source.SecretRef == nil || source.SecretRef.Name != target.Secret {
@@ -67,10 +72,10 @@ func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 			lastPrefixed = i
 			continue
 		}
-		last = i
+		lastUnprefixed = i
 		allOptional = allOptional && isTrue(source.SecretRef.Optional)
 	}
-	if last < 0 {
+	if lastUnprefixed < 0 {
 		if required || target.Consumption == contract.ConsumptionEnvFrom {
 			c.reportMissingEnvFrom(target, rules, lastPrefixed)
 		}
@@ -78,20 +83,20 @@ func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 	}
 
 	if required && allOptional {
-		c.add(contract.ReasonOptionalReferenceNotAllowed, ".envFrom[%d].secretRef.optional", last)
+		c.add(contract.ReasonOptionalReferenceNotAllowed, ".envFrom[%d].secretRef.optional", lastUnprefixed)
 	}
 	for _, r := range rules {
 		if r.IsRequired() && !contract.PortableVariable(r.Name) {
-			c.add(contract.ReasonKeyNotPortable, ".envFrom[%d][%s]", last, r.Name)
+			c.add(contract.ReasonKeyNotPortable, ".envFrom[%d][%s]", lastUnprefixed, r.Name)
 		}
 	}
-	// A later envFrom takes precedence, and its keys are not known here.
-	for i, source := range c.EnvFrom[last+1:] {
-		overrides := func(r contract.Rule) bool {
-			return len(r.Name) > len(source.Prefix) && strings.HasPrefix(r.Name, source.Prefix)
-		}
-		if slices.ContainsFunc(rules, overrides) {
-			c.add(contract.ReasonAmbiguousEnvPrecedence, ".envFrom[%d]", last+1+i)
+	// A later envFrom takes precedence. Its keys are not known here, so it can override any variable
+	// that starts with its prefix.
+	for i := lastUnprefixed + 1; i < len(c.EnvFrom); i++ {
+		prefix := c.EnvFrom[i].Prefix
+		canOverride := func(r contract.Rule) bool { return r.Name != prefix && strings.HasPrefix(r.Name, prefix) }
+		if slices.ContainsFunc(rules, canOverride) {
+			c.add(contract.ReasonAmbiguousEnvPrecedence, ".envFrom[%d]", i)
 		}
 	}
 }

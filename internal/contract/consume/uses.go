@@ -37,8 +37,8 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 		}
 	}
 	for i, v := range pod.Volumes {
-		for _, s := range volumeRefs(v, target.Secret) {
-			u.add(elementPath("volumes", i, v.Name)+s.path, s.form, u.volumeMistakes(s))
+		for _, ref := range volumeRefs(v, target.Secret) {
+			u.add(elementPath("volumes", i, v.Name)+ref.path, ref.form, u.volumeMistakes(ref))
 		}
 	}
 
@@ -54,15 +54,19 @@ func Uses(pod *corev1.PodSpec, target Target) []Use {
 
 // StartupUses returns the references through which a container reads a Secret only when it starts.
 //
-// Mounted files count too, unless an annotation of the Pod says that its containers read them again
-// when they change. An init container cannot do that, and may have passed the values on.
+// These are variables and subPath mounts. Other mounted files count too, unless the annotation
+// AnnotationReloadsSecrets of the Pod lists the Secret. For an init container they always count: it
+// cannot reload them, and may have passed the values on.
 func StartupUses(pod *corev1.Pod, c corev1.Container, secret string) []Use {
 	mounted := slices.DeleteFunc(slices.Clone(pod.Spec.Volumes), func(v corev1.Volume) bool {
 		return !slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name })
 	})
 	all := Uses(&corev1.PodSpec{Containers: []corev1.Container{c}, Volumes: mounted}, Target{Secret: secret})
 	reloadsFiles := slices.Contains(strings.Fields(pod.Annotations[v1alpha1.AnnotationReloadsSecrets]), secret) && !RunsOnce(&pod.Spec, c)
-	return slices.DeleteFunc(all, func(u Use) bool { return reloadsFiles && !u.NeedsRestart })
+	if !reloadsFiles {
+		return all
+	}
+	return slices.DeleteFunc(all, func(u Use) bool { return !u.NeedsRestart })
 }
 
 // RunsOnce reports whether a container is an init container, and not a sidecar.
@@ -71,7 +75,6 @@ func RunsOnce(pod *corev1.PodSpec, c corev1.Container) bool {
 	return !sidecar && slices.ContainsFunc(pod.InitContainers, func(other corev1.Container) bool { return other.Name == c.Name })
 }
 
-// uses collects the references of one pod to the Secret.
 type uses struct {
 	target Target
 	list   []Use
@@ -96,7 +99,7 @@ func (u *uses) addVariables(c *container) {
 		ref := e.ValueFrom.SecretKeyRef
 		u.add(c.path+elementPath(".env", i, e.Name), FormEnv, mistakes{
 			contract.ReasonOptionalReferenceNotAllowed: isTrue(ref.Optional) && u.anyRequired(func(key string) bool { return key == ref.Key }),
-			contract.ReasonKeyNotFound:                 u.absent(ref.Key),
+			contract.ReasonKeyNotFound:                 u.keyMissing(ref.Key),
 		})
 	}
 
@@ -122,11 +125,11 @@ func (u *uses) addSubPaths(c *container) {
 }
 
 // volumeMistakes returns the reasons why a volume may not deliver the keys of the Secret.
-func (u *uses) volumeMistakes(s volumeRef) mistakes {
+func (u *uses) volumeMistakes(ref volumeRef) mistakes {
 	return mistakes{
-		contract.ReasonOptionalReferenceNotAllowed: isTrue(s.optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired),
-		contract.ReasonKeyNotProjected:             u.anyRequired(func(key string) bool { return !s.hasKey(key, "") }),
-		contract.ReasonKeyNotFound:                 slices.ContainsFunc(s.items, func(i corev1.KeyToPath) bool { return u.absent(i.Key) }),
+		contract.ReasonOptionalReferenceNotAllowed: isTrue(ref.optional) && slices.ContainsFunc(u.target.Rules, contract.Rule.IsRequired),
+		contract.ReasonKeyNotProjected:             u.anyRequired(func(key string) bool { return !ref.hasKey(key, "") }),
+		contract.ReasonKeyNotFound:                 slices.ContainsFunc(ref.items, func(i corev1.KeyToPath) bool { return u.keyMissing(i.Key) }),
 	}
 }
 
@@ -140,12 +143,12 @@ func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	if subPath == "." {
 		return true
 	}
-	for _, s := range volumeRefs(v, u.target.Secret) {
-		if len(s.items) == 0 && !u.absent(subPath) {
-			return true
+	for _, ref := range volumeRefs(v, u.target.Secret) {
+		if len(ref.items) == 0 && !u.keyMissing(subPath) {
+			return true // Without items, each key is a file with the name of the key.
 		}
-		for _, i := range s.items {
-			if isWithin(i.Path, subPath) && !u.absent(i.Key) {
+		for _, i := range ref.items {
+			if isWithin(i.Path, subPath) && !u.keyMissing(i.Key) {
 				return true
 			}
 		}
@@ -153,13 +156,12 @@ func (u *uses) hasPath(v corev1.Volume, subPath string) bool {
 	return false
 }
 
-// anyRequired reports whether any required key matches the predicate.
 func (u *uses) anyRequired(predicate func(key string) bool) bool {
 	return slices.ContainsFunc(u.target.Rules, func(r contract.Rule) bool { return r.IsRequired() && predicate(r.Name) })
 }
 
-// absent reports whether a key is known to be missing in the Secret.
-func (u *uses) absent(key string) bool {
+// keyMissing reports whether a key is known to be missing in the Secret.
+func (u *uses) keyMissing(key string) bool {
 	return u.target.DataKeys != nil && !slices.Contains(u.target.DataKeys, key)
 }
 

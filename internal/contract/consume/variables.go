@@ -10,9 +10,9 @@ import (
 type Variable struct {
 	corev1.EnvVar
 
-	// Container is the name of its container, and Index the position in the pod spec.
-	Container string
-	Index     int
+	// Container is the name of its container, and ContainerIndex its position in spec.containers.
+	Container      string
+	ContainerIndex int
 
 	// Missing reports whether the container has no variable of this name.
 	Missing bool
@@ -24,8 +24,8 @@ func (v Variable) String() string {
 	return v.Container + "/" + v.Name + "=" + ref.Name + "/" + ref.Key
 }
 
-// Variables returns the variables that an injection needs: one for each rule in each container that
-// the target names. Init containers get none.
+// Variables returns the variables that the provider adds to a pod with injection.mode EnvVars: one
+// for each rule in each container that the target names. Init containers get none.
 func Variables(pod *corev1.PodSpec, target Target) []Variable {
 	var variables []Variable
 	for i, c := range pod.Containers {
@@ -39,7 +39,7 @@ func Variables(pod *corev1.PodSpec, target Target) []Variable {
 			}
 			variables = append(variables, Variable{
 				EnvVar:    corev1.EnvVar{Name: r.Variable(), ValueFrom: &corev1.EnvVarSource{SecretKeyRef: ref}},
-				Container: c.Name, Index: i,
+				Container: c.Name, ContainerIndex: i,
 				Missing: !inEnv(c, r.Variable()),
 			})
 		}

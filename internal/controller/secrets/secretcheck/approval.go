@@ -26,14 +26,17 @@ const enabled = "true"
 // granted reports whether the contract is allowed to check the Secret. If the provider requires
 // grants, one SecretAccessGrant must cover the whole contract.
 func (e *external) granted(ctx context.Context, mg *v1alpha1.SecretCheck, spec contract.Spec) (bool, error) {
-	if !e.grants {
+	if !e.requireGrants {
 		return true, nil
 	}
 	ref, err := e.contractRef(ctx, mg)
-	if err != nil || ref == nil {
+	if err != nil {
 		return false, err
 	}
-	// This client has no cache, so a revoked grant has no effect any more.
+	if ref == nil {
+		return false, nil // The rules are not those of the contract.
+	}
+	// This client has no cache, so revoking a grant takes effect immediately.
 	l := &v1alpha1.SecretAccessGrantList{}
 	if err := e.live.List(ctx, l, client.InNamespace(mg.Namespace)); err != nil {
 		return false, fmt.Errorf("cannot list SecretAccessGrants: %w", err)
@@ -43,7 +46,6 @@ func (e *external) granted(ctx context.Context, mg *v1alpha1.SecretCheck, spec c
 	}), nil
 }
 
-// covers reports whether a grant covers a whole contract.
 func covers(g v1alpha1.SecretAccessGrantSpec, ref v1alpha1.ContractReference, s contract.Spec) bool {
 	if g.ContractRef != ref || g.SecretName != s.SecretRef.Name {
 		return false
@@ -61,19 +63,23 @@ func covers(g v1alpha1.SecretAccessGrantSpec, ref v1alpha1.ContractReference, s 
 	return true
 }
 
-// A contractID has the values with which a workload can approve a contract. The name is empty unless
-// the namespace allows approvals by name. No workload approves an empty value.
+// A contractID has the two values that a workload can list in its annotations to approve a contract.
+// The name is empty unless the namespace allows approvals by name. An empty value never matches.
 type contractID struct{ uid, name string }
 
 func (id contractID) approvedBy(w workload) bool {
 	return w.lists(v1alpha1.AnnotationApprovedContract, id.uid) || w.lists(v1alpha1.AnnotationApprovedContractName, id.name)
 }
 
-// getContractID reads the namespace only if one of the workloads approves the contract by name.
+// getContractID returns the values that approve the contract of a SecretCheck. It sets the name,
+// and reads the namespace for that, only if one of the workloads lists the name.
 func (e *external) getContractID(ctx context.Context, mg *v1alpha1.SecretCheck, workloads []workload) (contractID, error) {
 	ref, err := e.contractRef(ctx, mg)
-	if err != nil || ref == nil {
+	if err != nil {
 		return contractID{}, err
+	}
+	if ref == nil {
+		return contractID{}, nil // The rules are not those of the contract, so no approval applies.
 	}
 	id := contractID{uid: ref.UID}
 	nameIsUsed := slices.ContainsFunc(workloads, func(w workload) bool {
@@ -91,8 +97,9 @@ func (e *external) getContractID(ctx context.Context, mg *v1alpha1.SecretCheck, 
 	return id, err
 }
 
-// contractRef returns the contract of a SecretCheck, or nil if their rules differ. Otherwise anyone
-// who can edit the SecretCheck could use the approvals of the contract for other rules.
+// contractRef returns the contract of a SecretCheck. It returns nil if the SecretCheck has other
+// rules than its contract, so that a user who edits the SecretCheck cannot reuse the contract's
+// approvals.
 func (e *external) contractRef(ctx context.Context, mg *v1alpha1.SecretCheck) (*v1alpha1.ContractReference, error) {
 	composite, err := owner.Composite(ctx, e.live, mg, v1alpha1.SecretCheckGroupVersionKind)
 	switch {
@@ -100,7 +107,7 @@ func (e *external) contractRef(ctx context.Context, mg *v1alpha1.SecretCheck) (*
 		return nil, err
 	case composite == nil:
 		return &v1alpha1.ContractReference{Name: mg.Name, UID: string(mg.UID)}, nil
-	case !sameChecks(composite, mg.Spec.ForProvider.ContractParameters):
+	case !sameRules(composite, mg.Spec.ForProvider.ContractParameters):
 		return nil, nil
 	}
 	id, err := owner.ClaimOrComposite(ctx, e.live, mg, composite)
@@ -110,9 +117,9 @@ func (e *external) contractRef(ctx context.Context, mg *v1alpha1.SecretCheck) (*
 	return &v1alpha1.ContractReference{Name: id.Name, UID: string(id.UID)}, nil
 }
 
-// sameChecks reports whether a contract has the same rules for the Secret as its SecretCheck. The
+// sameRules reports whether a composite resource has the same rules as its SecretCheck. The
 // ExternalSecret and the policy can differ: the function sets them for a Secret that it provisions.
-func sameChecks(composite *unstructured.Unstructured, check v1alpha1.ContractParameters) bool {
+func sameRules(composite *unstructured.Unstructured, check v1alpha1.ContractParameters) bool {
 	// A TerdutServer composes a SecretCheck to notice when its database password changes. It has no
 	// rules to compare, so its SecretCheck can only require that one key exists.
 	if kind := composite.GetKind(); kind == "TerdutServer" || kind == "XTerdutServer" {

@@ -30,7 +30,6 @@ type changeTracker struct {
 	seen sync.Map
 }
 
-// A dataVersion is what a changeTracker knows about the data of a Secret.
 type dataVersion struct {
 	digest    string
 	changedAt metav1.Time
@@ -40,26 +39,30 @@ func newChangeTracker() *changeTracker {
 	return &changeTracker{key: []byte(rand.Text())}
 }
 
-// changedAt returns when the data of the Secret of a SecretCheck last changed. Unless it knows
-// better, that is the time of the last write in the managed fields of the Secret.
-func (t *changeTracker) changedAt(mg *v1alpha1.SecretCheck, s *corev1.Secret, now time.Time) metav1.Time {
-	current := dataVersion{digest: t.digest(s), changedAt: writtenAt(s)}
-	stored, known := t.seen.Load(mg.UID)
+// track remembers the current data of the Secret of a SecretCheck, and returns when it last changed.
+func (t *changeTracker) track(mg *v1alpha1.SecretCheck, s *corev1.Secret, now time.Time) metav1.Time {
+	digest, lastWrite := t.digest(s), writtenAt(s)
+	stored, seenBefore := t.seen.Load(mg.UID)
 	previous, _ := stored.(dataVersion)
-	observed := mg.Status.AtProvider.ObservedSecret
-	sameAsStatus := observed != nil && observed.UID == string(s.UID) && observed.ResourceVersion == s.ResourceVersion
+	inStatus := mg.Status.AtProvider.ObservedSecret
+	statusIsCurrent := inStatus != nil && inStatus.UID == string(s.UID) && inStatus.ResourceVersion == s.ResourceVersion
+
+	var changedAt metav1.Time
 	switch {
-	case known && previous.digest == current.digest:
-		current.changedAt = previous.changedAt
-	case known && !previous.changedAt.Before(&current.changedAt):
+	case !seenBefore && statusIsCurrent && inStatus.DataChangedTime != nil:
+		changedAt = *inStatus.DataChangedTime // The provider has restarted, and lost its memory.
+	case !seenBefore:
+		changedAt = lastWrite
+	case digest == previous.digest:
+		changedAt = previous.changedAt
+	case lastWrite.After(previous.changedAt.Time):
+		changedAt = lastWrite
+	default:
 		// The data differs, but the managed fields have no newer time, as when a key was removed.
-		current.changedAt = metav1.NewTime(now.Truncate(time.Second))
-	case !known && sameAsStatus && observed.DataChangedTime != nil:
-		// The provider has restarted, and the status is still about this version of the Secret.
-		current.changedAt = *observed.DataChangedTime
+		changedAt = metav1.NewTime(now.Truncate(time.Second))
 	}
-	t.seen.Store(mg.UID, current)
-	return current.changedAt
+	t.seen.Store(mg.UID, dataVersion{digest: digest, changedAt: changedAt})
+	return changedAt
 }
 
 func (t *changeTracker) forget(check types.UID) { t.seen.Delete(check) }

@@ -12,9 +12,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract"
 )
 
-// This file is the second step of Observe: it computes the conditions from the facts.
+// This file is the second step of Observe: it computes the conditions from the facts, which are the
+// objects that gather has read. The contract is the spec of the SecretCheck.
 
-// A condition is the status and the reason of a condition.
 type condition struct {
 	status corev1.ConditionStatus
 	reason contract.Reason
@@ -26,7 +26,6 @@ func failed(r contract.Reason) condition { return condition{corev1.ConditionFals
 
 var passed = condition{corev1.ConditionTrue, contract.ReasonRulesSatisfied}
 
-// outcome converts the reason that a check returns to a condition.
 func outcome(r contract.Reason) condition {
 	if r == contract.ReasonNone || r == contract.ReasonRulesSatisfied {
 		return passed
@@ -76,9 +75,9 @@ func undecided(spec contract.Spec, reason contract.Reason) decision {
 
 // decide evaluates a contract against the objects that gather has read. It does no I/O.
 func decide(spec contract.Spec, f facts, now time.Time) decision {
-	if !f.specCheck.SpecValid {
+	if !f.specResult.SpecValid {
 		d := undecided(spec, contract.ReasonInvalidSpec)
-		d.satisfied, d.result = failed(contract.ReasonInvalidSpec), f.specCheck
+		d.satisfied, d.result = failed(contract.ReasonInvalidSpec), f.specResult
 		return d
 	}
 	if !f.granted {
@@ -87,11 +86,12 @@ func decide(spec contract.Spec, f facts, now time.Time) decision {
 		return d
 	}
 
-	// Checks that need the Secret stay Unknown if it is missing. The others replace their condition.
-	d := undecided(spec, f.noSecret)
+	// Each check below replaces its Unknown condition. Without the Secret, the checks that need it do
+	// not run, and their conditions keep noSecretReason.
+	d := undecided(spec, f.noSecretReason)
 	d.contractUID = f.contractID.uid
-	if f.noSecret == contract.ReasonSecretNotFound {
-		d.conditions[v1alpha1.TypeSecretExists] = failed(f.noSecret)
+	if f.noSecretReason == contract.ReasonSecretNotFound {
+		d.conditions[v1alpha1.TypeSecretExists] = failed(contract.ReasonSecretNotFound)
 	}
 	if s := f.secret; s != nil {
 		d.secret = &v1alpha1.ObservedSecret{Name: s.Name, UID: string(s.UID), ResourceVersion: s.ResourceVersion, DataChangedTime: &f.changedAt}
@@ -102,8 +102,8 @@ func decide(spec contract.Spec, f facts, now time.Time) decision {
 		d.conditions[v1alpha1.TypeKeysValid] = outcome(d.result.Reason())
 
 		if spec.MaxAge != nil {
-			rotatedAt, ok := s.Annotations[spec.Rotation.RotatedAtAnnotation]
-			reason, next := contract.Rotation(rotatedAt, ok, *spec.MaxAge, now)
+			rotatedAt, annotated := s.Annotations[spec.Rotation.RotatedAtAnnotation]
+			reason, next := contract.Rotation(rotatedAt, annotated, *spec.MaxAge, now)
 			d.changesAt(next)
 			d.conditions[v1alpha1.TypeRotationPolicySatisfied] = outcome(reason)
 		}
@@ -115,7 +115,7 @@ func decide(spec contract.Spec, f facts, now time.Time) decision {
 		d.workloads, d.conditions[v1alpha1.TypeWorkloadsConfigured] = decideWorkloads(spec, f)
 	}
 
-	d.satisfied = d.combined(*spec.Policy)
+	d.satisfied = d.satisfiedUnder(*spec.Policy)
 	if f.restart != nil {
 		d.decideRestarts(&f, now)
 	}
@@ -125,8 +125,8 @@ func decide(spec contract.Spec, f facts, now time.Time) decision {
 	return d
 }
 
-// combined returns the condition Satisfied, which combines the conditions that a policy requires.
-func (d *decision) combined(p v1alpha1.Policy) condition {
+// satisfiedUnder returns the condition Satisfied: the worst of the conditions that a policy requires.
+func (d *decision) satisfiedUnder(p v1alpha1.Policy) condition {
 	required := []condition{d.conditions[v1alpha1.TypeSecretExists], d.conditions[v1alpha1.TypeKeysValid]}
 	if p.RequireExternalSecretReady {
 		required = append(required, d.conditions[v1alpha1.TypeExternalSecretReady])
@@ -137,12 +137,12 @@ func (d *decision) combined(p v1alpha1.Policy) condition {
 	if p.RequireRotationPolicy {
 		required = append(required, d.conditions[v1alpha1.TypeRotationPolicySatisfied])
 	}
-	return combine(required)
+	return worst(required)
 }
 
-// combine returns the first condition that is False, or else the first one that is Unknown,
+// worst returns the first condition that is False, or else the first one that is Unknown,
 // or else passed.
-func combine(conditions []condition) condition {
+func worst(conditions []condition) condition {
 	for _, status := range []corev1.ConditionStatus{corev1.ConditionFalse, corev1.ConditionUnknown} {
 		if i := slices.IndexFunc(conditions, func(c condition) bool { return c.status == status }); i >= 0 {
 			return conditions[i]

@@ -33,18 +33,19 @@ type externalSecret struct {
 	} `json:"status"`
 }
 
-// writes reports whether the ExternalSecret writes a Secret. Its own name is the default target.
-func (s externalSecret) writes(ownName, secret string) bool {
+// writes reports whether the ExternalSecret writes the named Secret. By default, it writes the
+// Secret that has its own name.
+func (s externalSecret) writes(ownName, secretName string) bool {
 	t := s.Spec.Target
 	targetIsSecret := t.Manifest == nil || (t.Manifest.APIVersion == "v1" && t.Manifest.Kind == "Secret")
-	return targetIsSecret && cmp.Or(t.Name, ownName) == secret && t.CreationPolicy != "None"
+	return targetIsSecret && cmp.Or(t.Name, ownName) == secretName && t.CreationPolicy != "None"
 }
 
 // decideExternalSecret checks that the ExternalSecret of the contract, and no other, delivers the
 // Secret.
 func decideExternalSecret(spec contract.Spec, f facts) condition {
 	switch err := f.externalSecretsErr; {
-	case notServed(err):
+	case notFound(err):
 		return unknown(contract.ReasonExternalSecretAPINotAvailable)
 	case denied(err):
 		return unknown(contract.ReasonExternalSecretAccessDenied)
@@ -68,13 +69,14 @@ func decideExternalSecret(spec contract.Spec, f facts) condition {
 	return passed
 }
 
-// deliveryReason returns why an ExternalSecret does not deliver a Secret, or ReasonNone.
-func deliveryReason(u *unstructured.Unstructured, name string, secret *corev1.Secret) contract.Reason {
+// deliveryReason returns why an ExternalSecret does not deliver a Secret, or ReasonNone. secret is
+// nil if the Secret is missing or cannot be read.
+func deliveryReason(u *unstructured.Unstructured, secretName string, secret *corev1.Secret) contract.Reason {
 	s := externalSecret{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &s); err != nil {
 		return contract.ReasonUnsupportedExternalSecretSchema
 	}
-	if !s.writes(u.GetName(), name) {
+	if !s.writes(u.GetName(), secretName) {
 		return contract.ReasonExternalSecretTargetMismatch
 	}
 	ready := meta.IsStatusConditionTrue(s.Status.Conditions, "Ready")
@@ -83,8 +85,8 @@ func deliveryReason(u *unstructured.Unstructured, name string, secret *corev1.Se
 		return contract.ReasonExternalSecretNotReady
 	}
 	// The default creation policy is Owner.
-	owns := s.Spec.Target.CreationPolicy == "" || s.Spec.Target.CreationPolicy == "Owner"
-	if secret != nil && owns && !metav1.IsControlledBy(secret, u) {
+	mustOwn := s.Spec.Target.CreationPolicy == "" || s.Spec.Target.CreationPolicy == "Owner"
+	if secret != nil && mustOwn && !metav1.IsControlledBy(secret, u) {
 		return contract.ReasonExternalSecretNotOwner
 	}
 	return contract.ReasonNone

@@ -148,7 +148,7 @@ func newFixture(t *testing.T, objects ...client.Object) *fixture {
 	}).Build()
 	b.external = &external{Connector: &Connector{
 		kube: b.kube, live: b.kube, secrets: connect.NewSecrets(b.kube, b.kube), recorder: b.events,
-		now: func() time.Time { return b.at }, versions: []string{esV1}, changes: newChangeTracker(),
+		now: func() time.Time { return b.at }, externalSecretVersions: []string{esV1}, changes: newChangeTracker(),
 	}}
 	return b
 }

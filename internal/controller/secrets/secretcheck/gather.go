@@ -24,14 +24,13 @@ const kindExternalSecret = "ExternalSecret"
 
 // facts are everything that one evaluation depends on.
 type facts struct {
-	// specCheck is the result of validating the contract itself, and granted reports whether the
+	// specResult is the result of validating the contract itself, and granted reports whether the
 	// contract is allowed to check the Secret. If one of them fails, nothing else is read.
-	specCheck contract.Result
-	granted   bool
+	specResult contract.Result
+	granted    bool
 
-	secret *corev1.Secret
-	// noSecret is the reason why secret is nil.
-	noSecret contract.Reason
+	secret         *corev1.Secret
+	noSecretReason contract.Reason // Why secret is nil.
 	// changedAt is when the data of the Secret last changed.
 	changedAt metav1.Time
 
@@ -75,29 +74,31 @@ func (w workload) lists(annotation, word string) bool {
 // errors are stored in the facts, so that the remaining checks still run.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec contract.Spec) (facts, error) {
 	f := facts{
-		specCheck: spec.Check(e.versions),
-		previous:  mg.Status.AtProvider.ContractObservation,
-		sameSpec:  mg.GetCondition(v1alpha1.TypeSatisfied).ObservedGeneration == mg.Generation,
+		specResult: spec.Check(e.externalSecretVersions),
+		previous:   mg.Status.AtProvider.ContractObservation,
+		sameSpec:   mg.GetCondition(v1alpha1.TypeSatisfied).ObservedGeneration == mg.Generation,
 	}
-	if !f.specCheck.SpecValid {
+	if !f.specResult.SpecValid {
 		return f, nil
 	}
 	var err error
-	f.granted, err = e.granted(ctx, mg, spec)
-	if err != nil || !f.granted {
+	if f.granted, err = e.granted(ctx, mg, spec); err != nil {
 		return f, err
+	}
+	if !f.granted {
+		return f, nil
 	}
 
 	f.secret, err = e.secrets.Object(ctx, types.NamespacedName{Namespace: mg.Namespace, Name: spec.SecretRef.Name})
 	switch {
 	case denied(err):
-		f.noSecret = contract.ReasonSecretAccessDenied
+		f.noSecretReason = contract.ReasonSecretAccessDenied
 	case err != nil:
 		return f, err
 	case f.secret == nil:
-		f.noSecret = contract.ReasonSecretNotFound
+		f.noSecretReason = contract.ReasonSecretNotFound
 	default:
-		f.changedAt = e.changes.changedAt(mg, f.secret, e.now())
+		f.changedAt = e.changes.track(mg, f.secret, e.now())
 	}
 
 	if spec.ExternalSecretRef.Name != "" {
@@ -140,13 +141,12 @@ func (e *external) getWorkload(ctx context.Context, namespace string, ref contra
 
 // logUnexpected logs an error, unless the reason of a condition fully explains it.
 func logUnexpected(ctx context.Context, err error, message string, keysAndValues ...any) {
-	if err != nil && !denied(err) && !notServed(err) {
+	if err != nil && !denied(err) && !notFound(err) {
 		ctrl.LoggerFrom(ctx).Error(err, message, keysAndValues...)
 	}
 }
 
 func denied(err error) bool { return kerrors.IsForbidden(err) || kerrors.IsUnauthorized(err) }
 
-// notServed reports whether reading failed because the API server does not have the kind, or the
-// object.
-func notServed(err error) bool { return meta.IsNoMatchError(err) || kerrors.IsNotFound(err) }
+// notFound reports whether the object or its kind does not exist.
+func notFound(err error) bool { return meta.IsNoMatchError(err) || kerrors.IsNotFound(err) }

@@ -53,7 +53,7 @@ func TestGrants(t *testing.T) {
 				objects = append(objects, tc.grant)
 			}
 			b := newFixture(t, objects...)
-			b.grants = true
+			b.requireGrants = true
 			if err := b.observe(t, tc.mg); err != nil {
 				t.Fatal(err)
 			}
@@ -72,7 +72,7 @@ func TestGrants(t *testing.T) {
 		})
 		g := grant()
 		b := newFixture(t, secret(), g)
-		b.grants = true
+		b.requireGrants = true
 		if err := b.observe(t, mg); err != nil {
 			t.Fatal(err)
 		}
@@ -95,7 +95,7 @@ func TestGrants(t *testing.T) {
 			c.Spec.ForProvider.RequiredKeys = append(c.Spec.ForProvider.RequiredKeys, v1alpha1.KeyRule{Name: "username"})
 		})
 		b := newFixture(t, secret(), grant())
-		b.grants = true
+		b.requireGrants = true
 		if err := b.observe(t, mg); err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +119,7 @@ func TestGrants(t *testing.T) {
 				Controller: &yes}}
 		})
 		b := newFixture(t, secret(), grant(), check())
-		b.grants = true
+		b.requireGrants = true
 		if err := b.observe(t, mg); err == nil && conditionOf(mg, v1alpha1.TypeSatisfied) != "False AccessNotApproved" {
 			t.Errorf("the grant of another object was used: %s", conditionOf(mg, v1alpha1.TypeSatisfied))
 		}
@@ -196,7 +196,7 @@ func TestGrants(t *testing.T) {
 		t.Run("composed: "+name, func(t *testing.T) {
 			mg := check(composed, tc.mod)
 			b := newFixture(t, secret(), forContract, tc.contract)
-			b.grants = true
+			b.requireGrants = true
 			if err := b.observe(t, mg); err != nil {
 				t.Fatal(err)
 			}
@@ -234,7 +234,7 @@ func TestGrants(t *testing.T) {
 					Controller: &yes}}
 			})
 			b := newFixture(t, secret(), forContract, xr, claim)
-			b.grants = true
+			b.requireGrants = true
 			if err := b.observe(t, mg); err != nil {
 				t.Fatal(err)
 			}

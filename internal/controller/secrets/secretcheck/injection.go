@@ -29,62 +29,69 @@ const (
 	maxVariables = 64
 
 	eventInjected event.Reason = "AddedVariables"
+
+	// injectNow is the result of decide for a workload that Update patches. It is never reported.
+	injectNow = contract.ReasonNone
 )
 
 // An injection has the inputs for the decision whether one workload gets variables.
 type injection struct {
 	workload
 
-	facts  *facts
-	target consume.Target
-	// missing are the variables that the workload does not have.
-	missing []consume.Variable
+	facts            *facts
+	target           consume.Target
+	missingVariables []consume.Variable
 	// satisfied reports whether the Secret satisfies the contract.
 	satisfied bool
 }
 
 // decideInjections decides which workloads get variables now, and reports the others.
 func (d *decision) decideInjections(spec contract.Spec, f *facts) {
-	// The injection is what makes the workloads refer to the Secret, so it cannot wait for that.
+	// Ignore requireWorkloadReference: the workloads refer to the Secret only after the injection.
 	policy := *spec.Policy
 	policy.RequireWorkloadReference = false
-	satisfied := d.combined(policy).status == corev1.ConditionTrue
+	satisfied := d.satisfiedUnder(policy).status == corev1.ConditionTrue
 	for n, w := range f.workloads {
 		if w.err != nil {
 			continue
 		}
 		target := consume.Target{Secret: spec.SecretRef.Name, Rules: spec.RequiredKeys, Containers: w.Containers, Consumption: contract.ConsumptionEnvVars}
 		i := injection{workload: w, facts: f, target: target, satisfied: satisfied}
-		status := &v1alpha1.InjectionStatus{}
-		for _, variable := range consume.Variables(&w.template.Spec, i.target) {
+		var variables []string
+		for _, variable := range consume.Variables(&w.template.Spec, target) {
+			variables = append(variables, variable.String())
 			if variable.Missing {
-				i.missing = append(i.missing, variable)
-			}
-			if len(status.Variables) < maxVariables {
-				status.Variables = append(status.Variables, variable.String())
+				i.missingVariables = append(i.missingVariables, variable)
 			}
 		}
-		status.Reason = i.decide()
-		if status.Reason == contract.ReasonNone {
-			d.injections = append(d.injections, dueInjection{Workload: w.Workload, variables: len(i.missing), patch: i.patch()})
-			status.Reason = contract.ReasonInjectionRequested
-			if i.lastReason() == contract.ReasonInjectionNotPermitted {
-				status.Reason = contract.ReasonInjectionNotPermitted // It stays until a retry succeeds.
-			}
+		reason := i.decide()
+		if reason == injectNow {
+			d.injections = append(d.injections, dueInjection{Workload: w.Workload, variableCount: len(i.missingVariables), patch: i.patch()})
+			reason = i.pendingReason()
 		}
-		d.workloads[n].Injection = status
+		d.workloads[n].Injection = &v1alpha1.InjectionStatus{Reason: reason, Variables: first(variables, maxVariables)}
 	}
 }
 
-// decide returns the reason for the status, or ReasonNone if the provider must add the variables now.
+// pendingReason returns the reason to report until Update has patched the workload.
+func (i *injection) pendingReason() contract.Reason {
+	if i.previousReason() == contract.ReasonInjectionNotPermitted {
+		return contract.ReasonInjectionNotPermitted // It stays until a retry succeeds.
+	}
+	return contract.ReasonInjectionRequested
+}
+
+// decide returns the reason for the status of the workload, or injectNow.
 func (i *injection) decide() contract.Reason {
 	// Adding variables cannot fix these mistakes in the template.
 	switch r := consume.Check(i.template, i.target).Reason; r {
 	case contract.ReasonEnvConflict, contract.ReasonContainerNotFound, contract.ReasonEvaluationBudgetExceeded:
 		return r
 	}
+	previous := i.previousReason()
+	hadVariables := previous == contract.ReasonVariablesPresent || previous == contract.ReasonVariablesRemoved
 	switch {
-	case len(i.missing) == 0:
+	case len(i.missingVariables) == 0:
 		return contract.ReasonVariablesPresent
 	case !i.satisfied:
 		return contract.ReasonContractNotSatisfied
@@ -94,30 +101,29 @@ func (i *injection) decide() contract.Reason {
 		return contract.ReasonWorkloadReadFailed
 	case !i.approvesAll():
 		return contract.ReasonInjectionNotApproved
-	}
-	switch i.lastReason() {
-	// A user or a controller has removed variables. If the provider added them again, both could
-	// replace the Pods again and again.
-	case contract.ReasonVariablesPresent, contract.ReasonVariablesRemoved:
+	case hadVariables:
+		// A user or a controller has removed them. If the provider added them again, the two could keep
+		// undoing each other's change, and each change replaces the Pods.
 		return contract.ReasonVariablesRemoved
 	}
-	return contract.ReasonNone
+	return injectNow
 }
 
 // approvesAll reports whether the workload approves the contract and all missing variables.
 //
-// The UID alone is not enough: anyone who can change the contract could then add variables such as
-// LD_PRELOAD. The admission policy provider-terdut-writes also checks the variables.
+// Approving only the contract is not enough: anyone who can change it could then add variables such
+// as LD_PRELOAD. The admission policy provider-terdut-writes also checks the variables.
 func (i *injection) approvesAll() bool {
 	unapproved := func(v consume.Variable) bool { return !i.lists(v1alpha1.AnnotationApprovedVariables, v.String()) }
-	return i.facts.contractID.approvedBy(i.workload) && !slices.ContainsFunc(i.missing, unapproved)
+	return i.facts.contractID.approvedBy(i.workload) && !slices.ContainsFunc(i.missingVariables, unapproved)
 }
 
-// lastReason returns the previous reason. It is empty if the contract has changed since, or if the
-// workload was recreated.
-func (i *injection) lastReason() contract.Reason {
+// previousReason returns the reason in the status before this evaluation. It is empty if the
+// contract has changed since, or if the workload was recreated.
+func (i *injection) previousReason() contract.Reason {
 	created, lastChecked := i.object.GetCreationTimestamp(), i.facts.previous.LastCheckedTime
-	if !i.facts.sameSpec || lastChecked == nil || !created.Before(lastChecked) {
+	sameWorkload := lastChecked != nil && created.Before(lastChecked)
+	if !i.facts.sameSpec || !sameWorkload {
 		return ""
 	}
 	if s := statusOf(i.facts.previous.WorkloadStatuses, i.Workload); s != nil && s.Injection != nil {
@@ -140,12 +146,13 @@ func (i *injection) patch() []any {
 	}
 	patch := []any{operation{"add", "/metadata/resourceVersion", i.object.GetResourceVersion()}}
 	previousContainer := -1
-	for _, v := range i.missing {
-		path := fmt.Sprintf("/spec/template/spec/containers/%d/env", v.Index)
-		if v.Index != previousContainer && len(i.template.Spec.Containers[v.Index].Env) == 0 {
+	for _, v := range i.missingVariables {
+		path := fmt.Sprintf("/spec/template/spec/containers/%d/env", v.ContainerIndex)
+		firstInContainer := v.ContainerIndex != previousContainer
+		if firstInContainer && len(i.template.Spec.Containers[v.ContainerIndex].Env) == 0 {
 			patch = append(patch, operation{"add", path, []any{}}) // A JSON patch cannot append to a missing list.
 		}
-		previousContainer = v.Index
+		previousContainer = v.ContainerIndex
 		patch = append(patch, operation{"add", path + "/-", v.EnvVar})
 	}
 	return patch
@@ -155,9 +162,8 @@ func (i *injection) patch() []any {
 type dueInjection struct {
 	contract.Workload
 
-	// variables is the number of variables.
-	variables int
-	patch     []any
+	variableCount int
+	patch         []any
 }
 
 // inject applies the patches that Observe has prepared. A failed patch does not stop the others.
@@ -173,7 +179,7 @@ func (e *external) inject(ctx context.Context, mg *v1alpha1.SecretCheck) error {
 		o.SetName(d.Name)
 		err = e.kube.Patch(ctx, o, client.RawPatch(types.JSONPatchType, patch), client.FieldOwner(injectionManager))
 		countMutation(operationInjection, err)
-		reason := contract.ReasonVariablesPresent
+		var reason contract.Reason
 		switch {
 		case kerrors.IsConflict(err):
 			// The workload has changed since Observe. The next reconcile decides again.
@@ -184,8 +190,9 @@ func (e *external) inject(ctx context.Context, mg *v1alpha1.SecretCheck) error {
 			errs = append(errs, fmt.Errorf("cannot add variables to %s %q: %w", d.Kind, d.Name, err))
 			continue
 		default:
+			reason = contract.ReasonVariablesPresent
 			e.recorder.Event(mg, event.Normal(eventInjected, fmt.Sprintf("Added %d variables with references to Secret %q to %s %q.",
-				d.variables, mg.Spec.ForProvider.SecretRef.Name, d.Kind, d.Name)))
+				d.variableCount, mg.Spec.ForProvider.SecretRef.Name, d.Kind, d.Name)))
 		}
 		if s := statusOf(mg.Status.AtProvider.WorkloadStatuses, d.Workload); s != nil && s.Injection != nil {
 			s.Injection.Reason = reason

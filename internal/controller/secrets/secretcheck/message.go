@@ -1,6 +1,7 @@
 package secretcheck
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,19 +15,8 @@ import (
 // is wrong. The texts in this file have placeholders such as {secret}, which message replaces.
 func (d decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) string {
 	w := d.workloadWith(reason)
-	finding := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == reason })
-	text, approvalHint := messages[reason], approvalMessages[reason]
-	if text == "" {
-		text = d.violationMessage(reason)
-	}
-	if text == "" && finding >= 0 {
-		text = "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[finding].Path + "."
-		if w.Injection != nil {
-			text += injectionMessages[w.Injection.Reason]
-			approvalHint = approvalMessages[w.Injection.Reason]
-		}
-	}
-	if d.contractUID != "" {
+	text, approvalHint := d.explain(reason, w)
+	if d.contractUID != "" { // The hint tells the user to add this UID to an annotation.
 		text += approvalHint
 	}
 	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters)
@@ -36,7 +26,24 @@ func (d decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) stri
 	).Replace(text)
 }
 
-// workloadWith returns the first workload that has a reason, or an empty status.
+// explain returns the text for a reason, and how to approve the contract if that is the next step. It
+// tries the fixed messages, then the violations of keys and fields, then the findings of the workload.
+func (d decision) explain(reason contract.Reason, w v1alpha1.WorkloadStatus) (text, approvalHint string) {
+	if text = cmp.Or(messages[reason], d.violationMessage(reason)); text != "" {
+		return text, approvalMessages[reason]
+	}
+	i := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == reason })
+	if i < 0 {
+		return "", approvalMessages[reason]
+	}
+	text = "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[i].Path + "."
+	if w.Injection == nil {
+		return text, approvalMessages[reason]
+	}
+	return text + injectionMessages[w.Injection.Reason], approvalMessages[w.Injection.Reason]
+}
+
+// workloadWith returns the first workload that has the reason, or an empty status.
 func (d decision) workloadWith(reason contract.Reason) v1alpha1.WorkloadStatus {
 	for _, w := range d.workloads {
 		if w.Reason == reason || (w.Restart != nil && w.Restart.Reason == reason) {
@@ -46,7 +53,8 @@ func (d decision) workloadWith(reason contract.Reason) v1alpha1.WorkloadStatus {
 	return v1alpha1.WorkloadStatus{}
 }
 
-// violationMessage names the first violation with a reason. It is empty if there is none.
+// violationMessage names the first violation that has the reason. For ReasonInvalidSpec, it names
+// the first violation of any reason. It is empty if there is none.
 func (d decision) violationMessage(reason contract.Reason) string {
 	if missing := d.result.Missing(); reason == contract.ReasonMissingRequiredKey && len(missing) > 0 {
 		return fmt.Sprintf("Secret {secret} has no key %q. Missing required keys: %d.", missing[0], len(missing))

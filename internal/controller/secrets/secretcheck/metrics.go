@@ -53,7 +53,6 @@ func countMutation(operation string, err error) {
 	mutations.WithLabelValues(operation, outcome).Inc()
 }
 
-// measure records one evaluation.
 func measure(d decision, err error, took time.Duration) {
 	outcome := checkOutcomes[d.satisfied.status]
 	if err != nil {

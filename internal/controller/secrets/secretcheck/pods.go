@@ -17,15 +17,15 @@ import (
 // The kubelet caches Secrets. For this long after a change, it can still start a container of an
 // existing Pod with the previous environment variables, or with the previous files.
 const (
-	envUpdateTime  = 5 * time.Second
-	fileUpdateTime = 2 * time.Minute
+	envCacheTime  = 5 * time.Second
+	fileCacheTime = 2 * time.Minute
 )
 
 // listPods returns the Pods that a workload controls. Its selector can also match other Pods, for
 // example those of a Job.
 func (e *external) listPods(ctx context.Context, w workload) ([]corev1.Pod, error) {
-	if w.err != nil || w.selector == nil {
-		return nil, nil //nolint:nilerr // The status of the workload reports it.
+	if isJob := w.selector == nil; w.err != nil || isJob {
+		return nil, nil //nolint:nilerr // The status of the workload reports w.err.
 	}
 	selector, err := metav1.LabelSelectorAsSelector(w.selector)
 	if err != nil {
@@ -38,8 +38,8 @@ func (e *external) listPods(ctx context.Context, w workload) ([]corev1.Pod, erro
 
 func (w workload) controls(p *corev1.Pod) bool {
 	ref := metav1.GetControllerOf(p)
-	if w.hashLabel != "" && ref != nil {
-		// The provider cannot read ReplicaSets, but their names have a fixed format.
+	if usesReplicaSets := w.hashLabel != ""; usesReplicaSets && ref != nil {
+		// The provider cannot read ReplicaSets, but their names are WORKLOAD-TEMPLATEHASH.
 		return ref.Kind == "ReplicaSet" && ref.Name == w.Name+"-"+p.Labels[w.hashLabel]
 	}
 	return metav1.IsControlledBy(p, w.object)
@@ -51,8 +51,9 @@ func hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
 	if p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded {
 		return false
 	}
-	// The kubelet has no previous data for a Secret that never changed, or for a new Pod.
-	canBeCached := !changedAt.Equal(&s.CreationTimestamp) && p.CreationTimestamp.Before(&changedAt)
+	// The kubelet can have cached old values only if the Secret changed while the Pod existed.
+	secretHasChanged := !changedAt.Equal(&s.CreationTimestamp)
+	canBeCached := secretHasChanged && p.CreationTimestamp.Before(&changedAt)
 	states := map[string]corev1.ContainerState{}
 	for _, status := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
 		states[status.Name] = status.State
@@ -69,9 +70,9 @@ func hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
 			continue // It reads the current data when it starts.
 		}
 		for _, use := range consume.StartupUses(p, c, s.Name) {
-			oldUntil := changedAt.Time
+			oldUntil := changedAt.Time // A container that started by this time has old values.
 			if canBeCached {
-				oldUntil = oldUntil.Add(updateTime(use.Form))
+				oldUntil = oldUntil.Add(cacheTime(use.Form))
 			}
 			if !started.After(oldUntil) {
 				return true
@@ -81,9 +82,9 @@ func hasOldValues(p *corev1.Pod, s *corev1.Secret, changedAt metav1.Time) bool {
 	return false
 }
 
-func updateTime(form string) time.Duration {
+func cacheTime(form string) time.Duration {
 	if form == consume.FormEnv || form == consume.FormEnvFrom {
-		return envUpdateTime
+		return envCacheTime
 	}
-	return fileUpdateTime
+	return fileCacheTime
 }

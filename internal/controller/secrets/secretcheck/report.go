@@ -18,7 +18,6 @@ import (
 
 // This file is the last step of Observe: it writes a decision to the status, and sends events.
 
-// Reasons of events.
 const (
 	eventReady  event.Reason = "ContractReady"
 	eventFailed event.Reason = "SecretValidationFailed"
@@ -38,14 +37,15 @@ const maxFindings = 64
 // change too often.
 const debounceTime = 10 * time.Second
 
-// report writes conditions, status and events. If gather failed, the conditions are Unknown and the
-// previous findings stay, unless it is not known whether the contract is still granted access.
+// report writes conditions, status and events. granted reports whether the contract is known to be
+// allowed to check the Secret. If gather failed, the conditions are Unknown. The previous findings
+// then stay only if granted is true, because they reveal something about the Secret.
 func (e *external) report(mg *v1alpha1.SecretCheck, d decision, granted bool, gatherErr error) {
-	was, before := mg.GetCondition(v1alpha1.TypeSatisfied), mg.Status.AtProvider
+	satisfiedBefore, before := mg.GetCondition(v1alpha1.TypeSatisfied), mg.Status.AtProvider
 	switch {
 	case gatherErr == nil:
 		mg.Status.AtProvider = e.debounce(before, d.observation(mg, e.now()))
-	case !granted:
+	case !granted: // Remove the findings.
 		mg.Status.AtProvider = v1alpha1.SecretCheckObservation{ContractGeneration: before.ContractGeneration}
 		mg.Status.AtProvider.CheckRequest = before.CheckRequest
 	}
@@ -63,9 +63,9 @@ func (e *external) report(mg *v1alpha1.SecretCheck, d decision, granted bool, ga
 	}
 
 	sameViolations := equality.Semantic.DeepEqual(before.Violations, mg.Status.AtProvider.Violations)
-	changed := was.Status != d.satisfied.status || was.Reason != reason || !sameViolations
+	changed := satisfiedBefore.Status != d.satisfied.status || satisfiedBefore.Reason != reason || !sameViolations
 	switch {
-	case d.satisfied.status == corev1.ConditionTrue && was.Status != corev1.ConditionTrue:
+	case d.satisfied.status == corev1.ConditionTrue && satisfiedBefore.Status != corev1.ConditionTrue:
 		e.recorder.Event(mg, event.Normal(eventReady, message))
 	case d.satisfied.status == corev1.ConditionFalse && changed:
 		e.recorder.Event(mg, event.Event{Type: event.TypeWarning, Reason: eventFailed, Message: message})
@@ -75,31 +75,33 @@ func (e *external) report(mg *v1alpha1.SecretCheck, d decision, granted bool, ga
 // reasonOf returns the reason for the API, which must not be empty.
 func reasonOf(c condition) xpv2.ConditionReason { return cmp.Or(c.reason, setup.ReasonUnknown) }
 
-// debounce returns the observation to store. It avoids status writes that have no new findings.
+// debounce returns the observation to store. Returning before avoids a status write. A new
+// LastCheckedTime alone is never written. A new version of the Secret with the same findings is
+// written once in debounceTime. Anything else is written immediately.
 func (e *external) debounce(before, after v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
-	// A new time of the check alone is never written.
+	// masked is after, with the fields that a comparison ignores copied from before.
 	masked := after.DeepCopy()
 	masked.LastCheckedTime = before.LastCheckedTime
 	if equality.Semantic.DeepEqual(before, *masked) {
 		return before
 	}
-	// A new version of the Secret alone is written once in debounceTime.
 	masked.NextCheckTime = before.NextCheckTime
 	if masked.ObservedSecret != nil && before.ObservedSecret != nil {
 		masked.ObservedSecret.ResourceVersion = before.ObservedSecret.ResourceVersion
 		masked.ObservedSecret.DataChangedTime = before.ObservedSecret.DataChangedTime
 	}
-	onlyNewVersion := equality.Semantic.DeepEqual(before, *masked)
+	sameFindings := equality.Semantic.DeepEqual(before, *masked)
 	writtenRecently := before.LastCheckedTime != nil && e.now().Sub(before.LastCheckedTime.Time) < debounceTime
-	if !onlyNewVersion || !writtenRecently {
+	if !sameFindings || !writtenRecently {
 		return after
 	}
-	// NextCheckTime schedules the reconcile that writes the new version.
-	before.NextCheckTime = ptr.To(metav1.NewTime(before.LastCheckedTime.Add(debounceTime)))
-	if after.NextCheckTime != nil && after.NextCheckTime.Before(before.NextCheckTime) {
-		before.NextCheckTime = after.NextCheckTime
+	// Postpone the new version. NextCheckTime schedules the reconcile that writes it.
+	postponed := before
+	postponed.NextCheckTime = ptr.To(metav1.NewTime(before.LastCheckedTime.Add(debounceTime)))
+	if after.NextCheckTime != nil && after.NextCheckTime.Before(postponed.NextCheckTime) {
+		postponed.NextCheckTime = after.NextCheckTime
 	}
-	return before
+	return postponed
 }
 
 // observation converts the decision to status.atProvider.
@@ -125,5 +127,4 @@ func (d decision) observation(mg *v1alpha1.SecretCheck, now time.Time) v1alpha1.
 	return o
 }
 
-// first returns the first n items of a list, or all if there are fewer.
 func first[T any](list []T, n int) []T { return list[:min(len(list), n)] }

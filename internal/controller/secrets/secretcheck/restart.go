@@ -35,13 +35,12 @@ const (
 	// stuck. A Deployment has its own deadline.
 	rolloutDeadline = 10 * time.Minute
 
-	// The name of the annotation is restartAnnotation and the contract's UID. The admission policy
-	// provider-terdut-writes compares that UID with the workload's approval. If the workload approves
-	// the contract by name, the annotation is namedRestartAnnotation and that name.
+	// The annotation is named terdut.ryuvia.com/restart-UID, or restart.terdut.ryuvia.com/NAME if the
+	// workload approves the contract by name. The admission policy provider-terdut-writes compares
+	// that UID or name with the workload's approval.
 	restartAnnotation      = "terdut.ryuvia.com/restart-"
 	namedRestartAnnotation = "restart.terdut.ryuvia.com/"
-	// restartManager is the field manager of the annotation.
-	restartManager = "provider-terdut-restart"
+	restartManager         = "provider-terdut-restart"
 
 	eventRestarted event.Reason = "RestartedWorkload"
 
@@ -49,8 +48,8 @@ const (
 	restartNow = contract.ReasonNone
 )
 
-// A restart has the inputs for the decision whether one workload is restarted.
-type restart struct {
+// A restartInput has the inputs for the decision whether one workload is restarted.
+type restartInput struct {
 	workload
 
 	facts *facts
@@ -61,7 +60,7 @@ type restart struct {
 }
 
 // annotation returns the name of the annotation that restarts the workload.
-func (r *restart) annotation() string {
+func (r *restartInput) annotation() string {
 	id := r.facts.contractID
 	if r.lists(v1alpha1.AnnotationApprovedContractName, id.name) {
 		return namedRestartAnnotation + id.name
@@ -69,8 +68,8 @@ func (r *restart) annotation() string {
 	return restartAnnotation + id.uid
 }
 
-// restarted reports whether a Pod or a Pod template has the annotation for the current Secret.
-func (r *restart) restarted(m metav1.ObjectMeta) bool {
+// hasCurrentVersion reports whether a Pod or a Pod template is annotated with the Secret's version.
+func (r *restartInput) hasCurrentVersion(m metav1.ObjectMeta) bool {
 	return m.Annotations[r.annotation()] == connect.Version(r.facts.secret)
 }
 
@@ -94,7 +93,7 @@ func (d *decision) decideRestarts(f *facts, now time.Time) {
 		if isJob := w.selector == nil; isJob && !f.restart.loginKeys.hardCodesUsername(&w.template.Spec) {
 			continue
 		}
-		r := restart{workload: w, facts: f, satisfied: d.satisfied.status == corev1.ConditionTrue}
+		r := restartInput{workload: w, facts: f, satisfied: d.satisfied.status == corev1.ConditionTrue}
 		if s := statusOf(f.previous.WorkloadStatuses, w.Workload); s != nil && s.Restart != nil {
 			r.previous = *s.Restart
 		}
@@ -106,7 +105,7 @@ func (d *decision) decideRestarts(f *facts, now time.Time) {
 		d.workloads[i].Restart = &v1alpha1.RestartStatus{Reason: reason, Time: r.previous.Time}
 		conditions = append(conditions, restartCondition(reason))
 	}
-	current := combine(conditions)
+	current := worst(conditions)
 	if current == passed {
 		current.reason = contract.ReasonNoRestartNeeded
 	}
@@ -124,7 +123,7 @@ func restartCondition(r contract.Reason) condition {
 }
 
 // decide returns the reason for the status of the workload, or restartNow.
-func (r *restart) decide(now time.Time) contract.Reason {
+func (r *restartInput) decide(now time.Time) contract.Reason {
 	switch {
 	case denied(r.podsErr):
 		return contract.ReasonRestartNotPermitted
@@ -142,15 +141,19 @@ func (r *restart) decide(now time.Time) contract.Reason {
 		return contract.ReasonFixedUsername
 	}
 
-	state, restarted := r.rolloutState(now), r.restarted(r.template.ObjectMeta)
-	if oldRunning && !restarted {
+	state, restarted := r.rolloutState(now), r.hasCurrentVersion(r.template.ObjectMeta)
+	switch {
+	case oldRunning && !restarted:
 		return r.obstacle(state, now)
+	case restarted || oldTerminating: // Old Pods also terminate without a restart, as after a new release.
+		return r.progress(state, oldTerminating)
 	}
-	if !oldTerminating && !restarted {
-		return contract.ReasonNoRestartNeeded
-	}
-	// The workload was restarted, or its last old Pods are terminating. From here on the state of the
-	// rollout decides, not the running Pods. A completed rollout stays so if a Pod is unavailable later.
+	return contract.ReasonNoRestartNeeded
+}
+
+// progress returns the reason for a workload whose old Pods are being replaced, or have been.
+func (r *restartInput) progress(state rollout, oldTerminating bool) contract.Reason {
+	// A completed rollout stays completed if a Pod becomes unavailable later.
 	completed := state == rolloutCompleted || r.previous.Reason == contract.ReasonRolloutCompleted
 	switch {
 	case completed && !oldTerminating:
@@ -162,10 +165,11 @@ func (r *restart) decide(now time.Time) contract.Reason {
 }
 
 // obstacle returns the first reason why a workload with old values is not restarted yet, or restartNow.
-func (r *restart) obstacle(state rollout, now time.Time) contract.Reason {
+func (r *restartInput) obstacle(state rollout, now time.Time) contract.Reason {
 	changedAt, lastRestart := r.facts.changedAt.Time, r.previous.Time
-	// There is one restart for each change of the data. Otherwise the provider and a controller that
-	// reverts the restart would replace Pods for ever. A restart within quietPeriod was for earlier data.
+	// The provider restarts a workload only once for each change of the data. Otherwise it would
+	// replace Pods for ever if a controller reverts the annotation. It waits quietPeriod after a
+	// change, so an earlier restart was for earlier data.
 	restartedForThisChange := lastRestart != nil && lastRestart.Sub(changedAt) >= quietPeriod
 	changedRecently := now.Sub(changedAt) < quietPeriod
 	restartedRecently := lastRestart != nil && now.Sub(lastRestart.Time) < restartInterval
@@ -180,43 +184,43 @@ func (r *restart) obstacle(state rollout, now time.Time) contract.Reason {
 		return contract.ReasonRolloutInProgress
 	case restartedForThisChange && state == rolloutFailed:
 		return contract.ReasonRolloutStuck
-	case restartedForThisChange:
+	case restartedForThisChange: // But the template no longer has the annotation.
 		return contract.ReasonRestartReverted
 	case changedRecently || restartedRecently:
 		return contract.ReasonRestartRequested // The restart is due, and follows in a later reconcile.
 	case !r.facts.restart.loginVerified:
 		return contract.ReasonLoginNotVerified
 	case r.previous.Reason != contract.ReasonRestartRequested:
-		// Store this reason first, and restart in the next reconcile. Otherwise a RolloutCompleted
-		// of an earlier restart could stay in the status, and be mistaken for the result of this one.
+		// Store this reason first, and restart in the next reconcile. Otherwise the status could keep
+		// RolloutCompleted from an earlier restart, and progress would report this one as completed.
 		return contract.ReasonRestartRequested
 	}
 	return restartNow
 }
 
 // allowsRecreate reports whether the owner of a Deployment accepts the downtime of a restart.
-func (r *restart) allowsRecreate() bool {
+func (r *restartInput) allowsRecreate() bool {
 	d, ok := r.object.(*appsv1.Deployment)
 	return ok && !d.Spec.Paused && d.Annotations[v1alpha1.AnnotationAllowRecreate] == enabled
 }
 
-// rolloutState returns the state of the rollout. StatefulSets and DaemonSets do not report that a
-// rollout has failed. It has failed rolloutDeadline after both the last restart and the last change.
-func (r *restart) rolloutState(now time.Time) rollout {
-	if reportsFailure := r.Kind == "Deployment" || r.Kind == argoRollout.Kind; reportsFailure || r.state == rolloutCompleted || r.previous.Time == nil {
-		return r.state
-	}
-	if now.Sub(r.previous.Time.Time) > rolloutDeadline && now.Sub(r.facts.changedAt.Time) > rolloutDeadline {
+// rolloutState returns the state of the rollout. StatefulSets and DaemonSets do not report
+// failures, so their incomplete rollout counts as failed after rolloutDeadline.
+func (r *restartInput) rolloutState(now time.Time) rollout {
+	reportsFailure := r.Kind == "Deployment" || r.Kind == argoRollout.Kind
+	lastRestart, changedAt := r.previous.Time, r.facts.changedAt.Time
+	overdue := lastRestart != nil && now.Sub(lastRestart.Time) > rolloutDeadline && now.Sub(changedAt) > rolloutDeadline
+	if overdue && !reportsFailure && r.state != rolloutCompleted {
 		return rolloutFailed
 	}
 	return r.state
 }
 
 // outdatedPods reports whether Pods with old values of the Secret are running, or are terminating.
-func (r *restart) outdatedPods() (running, terminating bool) {
+func (r *restartInput) outdatedPods() (running, terminating bool) {
 	for i := range r.pods {
 		p := &r.pods[i]
-		if !r.restarted(p.ObjectMeta) && hasOldValues(p, r.facts.secret, r.facts.changedAt) {
+		if !r.hasCurrentVersion(p.ObjectMeta) && hasOldValues(p, r.facts.secret, r.facts.changedAt) {
 			running = running || p.DeletionTimestamp == nil
 			terminating = terminating || p.DeletionTimestamp != nil
 		}
@@ -229,11 +233,13 @@ func (e *external) restart(ctx context.Context, mg *v1alpha1.SecretCheck) error 
 	if len(e.decision.restarts) == 0 {
 		return nil
 	}
-	// If the Secret has changed since Observe, the next reconcile decides again.
 	name, version := mg.Spec.ForProvider.SecretRef.Name, e.decision.secretVersion
 	s, err := e.secrets.Object(ctx, types.NamespacedName{Namespace: mg.Namespace, Name: name})
-	if err != nil || s == nil || connect.Version(s) != version {
+	if err != nil {
 		return err
+	}
+	if s == nil || connect.Version(s) != version {
+		return nil // The Secret has changed since Observe. The next reconcile decides again.
 	}
 	var errs []error
 	for _, w := range e.decision.restarts {
@@ -260,8 +266,8 @@ func (e *external) restart(ctx context.Context, mg *v1alpha1.SecretCheck) error 
 	return errors.Join(errs...)
 }
 
-// restarting reports whether a workload waits for variables or its restart, or is being restarted.
-func restarting(c *v1alpha1.SecretCheck) bool {
+// changePending reports whether a workload waits for variables or its restart, or is being restarted.
+func changePending(c *v1alpha1.SecretCheck) bool {
 	pending := []contract.Reason{
 		contract.ReasonRestartRequested, contract.ReasonRolloutInProgress, contract.ReasonLoginNotVerified, contract.ReasonContractNotSatisfied,
 	}

@@ -203,7 +203,7 @@ func (c *cluster) pass(d time.Duration) {
 	end := c.at.Add(d)
 	for c.reconcile(); c.at.Before(end); c.reconcile() {
 		step := time.Minute
-		if restarting(c.mg) {
+		if changePending(c.mg) {
 			step = restartPoll
 		}
 		c.at = c.at.Add(min(step, end.Sub(c.at)))

@@ -20,8 +20,8 @@ import (
 // restartFacts say whether it is safe to restart workloads after their Secret has changed. New Pods
 // must be able to log in to their database, and their other Secrets must be valid.
 type restartFacts struct {
-	// loginVerified is false until each PGDatabase and PGLogin that tests the Secret has logged in
-	// with its current version.
+	// loginVerified reports whether the provider has logged in with the current version of the Secret,
+	// for each PGDatabase and PGLogin whose loginCheck names it. It is true if there are none.
 	loginVerified bool
 	// loginKeys are empty unless a rotation changes the user name in the Secret.
 	loginKeys loginKeys
@@ -40,7 +40,7 @@ func (e *external) gatherRestart(ctx context.Context, mg *v1alpha1.SecretCheck, 
 		ctrl.LoggerFrom(ctx).Error(r.readErr, "cannot decide about restarts")
 	}
 	for _, l := range logins {
-		// The condition alone can be about the previous password, as when the server does not respond.
+		// Compare the version too: a True condition can still be about the previous password.
 		r.loginVerified = r.loginVerified && l.status == corev1.ConditionTrue && l.verifiedVersion == connect.Version(s)
 	}
 	return r
@@ -48,7 +48,8 @@ func (e *external) gatherRestart(ctx context.Context, mg *v1alpha1.SecretCheck, 
 
 // A login has the fields with which a PGDatabase or PGLogin tests the credential in a Secret.
 type login struct {
-	check  *postgresqlv1alpha1.LoginCheck
+	check *postgresqlv1alpha1.LoginCheck
+	// second is the second of the two roles between which rotations alternate, or nil.
 	second *postgresqlv1alpha1.SecondLogin
 	// verifiedVersion is the version of the Secret that last worked.
 	verifiedVersion string
@@ -60,7 +61,7 @@ type login struct {
 func (e *external) listLogins(ctx context.Context, s *corev1.Secret) ([]login, error) {
 	databases, pgLogins := &postgresqlv1alpha1.PGDatabaseList{}, &postgresqlv1alpha1.PGLoginList{}
 	for _, l := range []client.ObjectList{databases, pgLogins} {
-		if err := e.live.List(ctx, l, client.InNamespace(s.Namespace)); err != nil && !notServed(err) {
+		if err := e.live.List(ctx, l, client.InNamespace(s.Namespace)); err != nil && !notFound(err) {
 			return nil, fmt.Errorf("cannot list PGDatabases and PGLogins: %w", err)
 		}
 	}
@@ -94,6 +95,7 @@ func (r *restartFacts) usesInvalidSecret(w workload) bool {
 		invalid := other.GetCondition(v1alpha1.TypeKeysValid).Status == corev1.ConditionFalse
 		s := statusOf(other.Status.AtProvider.WorkloadStatuses, w.Workload)
 		breaksLogin := s != nil && s.Restart != nil && s.Restart.Reason == contract.ReasonRestartWouldBreakLogin
-		return namesWorkload && (missing || invalid || breaksLogin) && len(consume.Uses(&w.template.Spec, consume.Target{Secret: p.SecretRef.Name})) > 0
+		usesSecret := len(consume.Uses(&w.template.Spec, consume.Target{Secret: p.SecretRef.Name})) > 0
+		return namesWorkload && usesSecret && (missing || invalid || breaksLogin)
 	})
 }

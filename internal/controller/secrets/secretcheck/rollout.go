@@ -64,10 +64,11 @@ func podControllerOf(o client.Object) podController {
 	switch w := o.(type) {
 	case *appsv1.Deployment:
 		s, replicas := w.Status, ptr.Deref(w.Spec.Replicas, 1)
-		replacing := s.ObservedGeneration < w.Generation || s.UpdatedReplicas < replicas || s.Replicas > s.UpdatedReplicas
+		statusOutdated := s.ObservedGeneration < w.Generation
+		replacing := statusOutdated || s.UpdatedReplicas < replicas || s.Replicas > s.UpdatedReplicas
 		state := stateOf(replacing, s.AvailableReplicas < replicas)
 		for _, c := range s.Conditions {
-			if c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse && s.ObservedGeneration >= w.Generation {
+			if c.Type == appsv1.DeploymentProgressing && c.Status == corev1.ConditionFalse && !statusOutdated {
 				state = rolloutFailed
 			}
 		}

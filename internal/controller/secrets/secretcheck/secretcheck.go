@@ -80,13 +80,14 @@ func pollInterval(now func() time.Time) managed.PollIntervalHook {
 		if !ok {
 			return poll
 		}
-		// Spread the polls after a restart.
+		// Jitter, so that SecretChecks are not all polled at once after the provider starts.
 		next := poll + rand.N(poll/10+1)
 		if unreadable(c) {
 			next = min(next, retryUnknown)
 		}
-		if t := c.Status.AtProvider.LastCheckedTime; t != nil && restarting(c) {
-			// No watch reports the progress of a restart, so poll: less often the longer it takes.
+		if t := c.Status.AtProvider.LastCheckedTime; t != nil && changePending(c) {
+			// No watch reports the progress of a rollout, so poll: less often the longer it takes.
+			// LastCheckedTime is written only when something else in the status changes.
 			unchangedFor := now().Sub(t.Time)
 			next = min(next, max(unchangedFor/10, restartPoll))
 		}
@@ -97,11 +98,11 @@ func pollInterval(now func() time.Time) managed.PollIntervalHook {
 	}
 }
 
-// unreadable reports whether a condition is Unknown for a reason that no watch would resolve.
+// unreadable reports whether a condition is Unknown because of a failed read that is worth retrying.
 func unreadable(c *v1alpha1.SecretCheck) bool {
-	watched := []contract.Reason{contract.ReasonSecretNotFound, contract.ReasonInvalidSpec, contract.ReasonAccessNotApproved, contract.ReasonRestartNotPermitted}
+	noRetry := []contract.Reason{contract.ReasonSecretNotFound, contract.ReasonInvalidSpec, contract.ReasonAccessNotApproved, contract.ReasonRestartNotPermitted}
 	return slices.ContainsFunc(conditionTypes, func(t xpv2.ConditionType) bool {
-		return c.GetCondition(t).Status == corev1.ConditionUnknown && !slices.Contains(watched, c.GetCondition(t).Reason)
+		return c.GetCondition(t).Status == corev1.ConditionUnknown && !slices.Contains(noRetry, c.GetCondition(t).Reason)
 	})
 }
 
@@ -114,12 +115,10 @@ type Connector struct {
 	secrets  *connect.Secrets
 	recorder event.Recorder
 	now      func() time.Time
-	// versions are the supported API versions of External Secrets.
-	versions []string
-	// grants reports whether a SecretCheck needs a SecretAccessGrant.
-	grants bool
-	// changes knows when the data of Secrets last changed.
-	changes *changeTracker
+	// externalSecretVersions are the supported API versions of External Secrets.
+	externalSecretVersions []string
+	requireGrants          bool
+	changes                *changeTracker
 	// policyReports is true once the API server has the kind PolicyReport.
 	policyReports atomic.Bool
 }
@@ -128,7 +127,7 @@ type Connector struct {
 func NewConnector(o setup.Options, kube client.Writer, live client.Reader, r event.Recorder) *Connector {
 	return &Connector{
 		kube: kube, live: live, secrets: o.Secrets, recorder: r, now: time.Now,
-		versions: o.ExternalSecretVersions, grants: o.SecretGrants, changes: newChangeTracker(),
+		externalSecretVersions: o.ExternalSecretVersions, requireGrants: o.SecretGrants, changes: newChangeTracker(),
 	}
 }
 
@@ -155,7 +154,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.SecretCheck) (manag
 	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters)
 	f, err := e.gather(ctx, mg, spec)
 	if err != nil {
-		e.decision = undecided(spec, contract.ReasonNone)
+		e.decision = undecided(spec, contract.ReasonNone) // The condition Synced reports the error.
 	} else {
 		e.decision = decide(spec, f, e.now())
 	}

@@ -10,24 +10,25 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/contract/consume"
 )
 
-// A rotation can alternate between two PostgreSQL roles, so that the user name in the Secret changes
-// with the password. This file finds containers with a hard-coded user name. After a restart, they
-// would log in with the password of the other role.
+// A password rotation can alternate between two PostgreSQL roles: the Secret has role A, then role
+// B, then A again. This file finds containers that take the password from the Secret but have a
+// hard-coded user name. After a restart, they would log in as A with the password of B.
 
-// constantKeys of a Tenant's Secret can equal the user name, but do not change in a rotation.
+// constantKeys of a Tenant's Secret can have the name of role A as their value. They are not user
+// names, because a rotation does not change them.
 var constantKeys = []string{"dbname", "owner"}
 
 // loginKeys are the keys of a Secret that contain the user name or the password.
 type loginKeys struct {
 	secret               string
 	usernames, passwords []string
-	// secondRole is the name of the second role. secondIsCurrent is true if the Secret has that name.
+	// secondRole is the name of role B. secondIsCurrent is true if the Secret has that user name now.
 	secondRole      string
 	secondIsCurrent bool
 }
 
-// loginKeysOf finds the keys by their values, because templates can copy user name and password to
-// any key. It returns no keys if rotations do not change the user name.
+// loginKeysOf finds the keys by their values, because the templates of a Secret can copy the user
+// name and the password to any key. It returns no keys if rotations keep the user name.
 func loginKeysOf(s *corev1.Secret, logins []login) loginKeys {
 	k := loginKeys{secret: s.Name}
 	for _, l := range logins {
@@ -36,8 +37,7 @@ func loginKeysOf(s *corev1.Secret, logins []login) loginKeys {
 		}
 		username, password := s.Data[l.check.SecretRef.UsernameKey], s.Data[l.check.SecretRef.PasswordKey]
 		secondIsCurrent := string(username) == l.second.Name
-		// With an overlap of 0, rotations replace only the password, so a hard-coded name is safe. But
-		// if an earlier rotation has switched to the second role, the name of the first one is wrong.
+		// A hard-coded A is safe if the Secret has A now, and rotations replace only the password.
 		if l.second.KeepsUsername() && !secondIsCurrent {
 			continue
 		}
@@ -61,7 +61,7 @@ func (k loginKeys) hardCodesUsername(pod *corev1.PodSpec) bool {
 }
 
 // hardCodesOtherRole reports whether any container has a hard-coded user name that is not the one in
-// the Secret. A container that does not mention the second role is assumed to use the first one.
+// the Secret. A container that does not mention role B is assumed to use role A.
 func (k loginKeys) hardCodesOtherRole(pod *corev1.PodSpec) bool {
 	return slices.ContainsFunc(slices.Concat(pod.InitContainers, pod.Containers), func(c corev1.Container) bool {
 		literals := slices.Concat(c.Command, c.Args)
@@ -78,11 +78,10 @@ func (k loginKeys) hardCodesOtherRole(pod *corev1.PodSpec) bool {
 func (k loginKeys) onlyPassword(pod *corev1.PodSpec, c corev1.Container) bool {
 	isVariable := func(key string) bool { return consume.HasVariable(c, k.secret, key) }
 	isFile := func(key string) bool { return consume.HasFile(pod, c, k.secret, key) }
-	switch {
-	case slices.ContainsFunc(k.usernames, isVariable):
-		return false
-	case slices.ContainsFunc(k.passwords, isVariable):
-		return true // Files do not count: containers often mount the whole Secret only for the CA certificate.
+	usernameVariable, passwordVariable := slices.ContainsFunc(k.usernames, isVariable), slices.ContainsFunc(k.passwords, isVariable)
+	if usernameVariable || passwordVariable {
+		// Ignore files then: containers often mount the whole Secret only for the CA certificate.
+		return passwordVariable && !usernameVariable
 	}
 	return slices.ContainsFunc(k.passwords, isFile) && !slices.ContainsFunc(k.usernames, isFile)
 }

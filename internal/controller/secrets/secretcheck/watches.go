@@ -49,7 +49,7 @@ func (c *Connector) watch(mgr ctrl.Manager, b *builder.Builder) {
 		b.WatchesMetadata(newObject(), enqueue(index.SecretCheckByWorkload), builder.WithPredicates(changed))
 	}
 	// If another ExternalSecret writes the same Secret, the watch for Secrets notices it.
-	for _, v := range c.versions {
+	for _, v := range c.externalSecretVersions {
 		b.WatchesRawSource(whenServed(mgr, schema.FromAPIVersionAndKind(v, kindExternalSecret), enqueue(index.SecretCheckByExternalSecret)))
 	}
 	// SecretChecks have no finalizer, so this watch frees the memory of deleted ones.

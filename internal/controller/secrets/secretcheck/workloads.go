@@ -25,7 +25,7 @@ func decideWorkloads(spec contract.Spec, f facts) ([]v1alpha1.WorkloadStatus, co
 		s.APIVersion, s.Kind, s.Name, s.Reason = w.APIVersion, w.Kind, w.Name, c.reason
 		statuses, conditions = append(statuses, s), append(conditions, c)
 	}
-	return statuses, combine(conditions)
+	return statuses, worst(conditions)
 }
 
 func checkWorkload(spec contract.Spec, w workload, secret *corev1.Secret) (v1alpha1.WorkloadStatus, condition) {
@@ -50,7 +50,6 @@ func checkWorkload(spec contract.Spec, w workload, secret *corev1.Secret) (v1alp
 	return s, outcome(s.Reason)
 }
 
-// statusOf returns the status of a workload, or nil.
 func statusOf(statuses []v1alpha1.WorkloadStatus, w contract.Workload) *v1alpha1.WorkloadStatus {
 	i := slices.IndexFunc(statuses, func(s v1alpha1.WorkloadStatus) bool { return s.Kind == w.Kind && s.Name == w.Name })
 	if i < 0 {
@@ -59,12 +58,11 @@ func statusOf(statuses []v1alpha1.WorkloadStatus, w contract.Workload) *v1alpha1
 	return &statuses[i]
 }
 
-// unreadableWorkload returns the condition for an error from reading a workload.
 func unreadableWorkload(err error) condition {
 	switch {
 	case denied(err):
 		return unknown(contract.ReasonWorkloadAccessDenied)
-	case notServed(err):
+	case notFound(err):
 		return failed(contract.ReasonWorkloadNotFound)
 	}
 	return unknown(contract.ReasonWorkloadReadFailed)
