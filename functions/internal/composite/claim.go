@@ -71,7 +71,7 @@ func OwnSpec(obj *structpb.Struct) *structpb.Struct {
 	return out
 }
 
-// A binding has the references between a composite resource and its claim. Each has one of them.
+// A binding is the claimRef in the spec of a composite resource, or the resourceRef in that of a claim.
 type binding struct {
 	ClaimRef    *corev1.ObjectReference `json:"claimRef"`
 	ResourceRef corev1.ObjectReference  `json:"resourceRef"`

@@ -86,12 +86,13 @@ func (c *Composition) AddTo(desired *fnv1.State) (*fnv1.State, error) {
 		xr.Resource.Fields["status"] = structpb.NewStructValue(status)
 	}
 
-	// True would override the readiness of composed resources of other functions. If there are any,
-	// leave it unset: then Crossplane checks all composed resources.
+	// True would override what earlier functions have reported, so set it only if they have no composed
+	// resources and have not set False. If Ready stays unset, Crossplane checks all composed resources.
+	onlyOwnResources := len(out.GetResources()) == len(c.Resources)
 	switch {
 	case !c.Ready:
 		xr.Ready = fnv1.Ready_READY_FALSE
-	case len(out.GetResources()) == len(c.Resources) && xr.GetReady() != fnv1.Ready_READY_FALSE:
+	case onlyOwnResources && xr.GetReady() != fnv1.Ready_READY_FALSE:
 		xr.Ready = fnv1.Ready_READY_TRUE
 	}
 	return out, nil

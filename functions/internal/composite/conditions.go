@@ -62,15 +62,15 @@ func FirstNotTrue(conditionType, name string, observed Conditions, types ...xpv2
 	return Available(conditionType)
 }
 
-// conditionOrFailure returns a condition, and reports whether it is current. If that condition
-// explains nothing and Ready has a failure, it returns Ready instead. Some errors, for example an
-// unreachable server, are only reported there.
+// conditionOrFailure returns a condition, and reports whether it is current. An outdated condition
+// and a failed Synced give no usable cause. For these it returns Ready instead, if that has a failure:
+// only Ready reports some errors, for example an unreachable server.
 func conditionOrFailure(observed Conditions, ct xpv2.ConditionType) (xpv2.Condition, bool) {
 	c, current := observed.Get(ct)
 	unexplained := !current || (ct == xpv2.TypeSynced && c.Status != corev1.ConditionTrue)
 	ready, readyCurrent := observed.Get(xpv2.TypeReady)
-	failed := ready.Status != corev1.ConditionTrue && ready.Reason != "" && ready.Reason != xpv2.ReasonCreating
-	if unexplained && readyCurrent && failed {
+	readyFailed := ready.Status != corev1.ConditionTrue && ready.Reason != "" && ready.Reason != xpv2.ReasonCreating
+	if unexplained && readyCurrent && readyFailed {
 		return ready, true
 	}
 	return c, current
@@ -86,10 +86,10 @@ func Cause(conditions []Condition, needUser ...xpv2.ConditionReason) Condition {
 			return 0
 		case c.Reason == v1alpha1.ReasonWaiting:
 			return 1
-		case !slices.Contains(needUser, xpv2.ConditionReason(c.Reason)):
-			return 2
+		case slices.Contains(needUser, xpv2.ConditionReason(c.Reason)):
+			return 3
 		}
-		return 3
+		return 2 // Any other failure.
 	}
 	cause := Condition{Status: corev1.ConditionTrue}
 	for _, c := range conditions {

@@ -35,8 +35,7 @@ type Function struct {
 	// resource.
 	Compose func(Input) (*Composition, error)
 	Log     logging.Logger
-	// Now returns the time.
-	Now func() time.Time
+	Now     func() time.Time
 }
 
 // RunFunction composes a composite resource. After an error, the result is fatal and Crossplane

@@ -46,20 +46,23 @@ func PreviousStatus(xr *structpb.Struct, subject Subject) map[string]any {
 	return out
 }
 
-// ObservedGeneration returns status.observedGeneration: the generation of the subject, which is the claim
-// or else the composite resource. The previous value stays while Crossplane has not copied the claim's
-// latest spec, and while the current spec is not ready but the condition Ready is still True.
+// ObservedGeneration returns status.observedGeneration. That is the generation of the subject: the
+// claim, or else the composite resource. The previous value stays in two cases:
+//
+//   - Crossplane has not copied the claim's latest spec to the composite resource yet.
+//   - The new spec is not ready, but the condition Ready is still True from the previous spec.
 func ObservedGeneration(xr *structpb.Struct, subject Subject, ready bool) int64 {
 	s := statusOf(xr)
 	if subject.ClaimDiffers {
-		return subject.ReportableGeneration(s.ObservedGeneration) // 0 if the value would cover that latest spec.
+		return subject.ReportableGeneration(s.ObservedGeneration)
 	}
-	saysReady := func(s xpv2.ConditionedStatus) bool {
-		return s.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+	saysReady := func(status xpv2.ConditionedStatus) bool {
+		return status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 	}
 	readyIsOutdated := !ready && (saysReady(s.ConditionedStatus) || saysReady(subject.claimStatus))
 	if readyIsOutdated && s.ObservedGeneration > 0 {
-		return min(s.ObservedGeneration, subject.Generation) // Generations restart at 1 after a restore.
+		// The previous value can be too high after a restore from a backup, which resets the generation.
+		return min(s.ObservedGeneration, subject.Generation)
 	}
 	return subject.Generation
 }

@@ -48,8 +48,9 @@ func SubjectOf(xr *structpb.Struct, required map[string][]*structpb.Struct) (Sub
 	}, nil
 }
 
-// ReportableGeneration returns the observedGeneration of an earlier call, or 0 if that would tell
-// users that the current spec of the claim was processed while ClaimDiffers.
+// ReportableGeneration returns the observedGeneration of an earlier call, or 0 if it would mislead.
+// While ClaimDiffers, the function has not seen the claim's current spec. A value that is not below
+// the claim's generation would tell users that it has.
 func (s Subject) ReportableGeneration(observed int64) int64 {
 	if s.ClaimDiffers && observed >= s.claimGeneration {
 		return 0

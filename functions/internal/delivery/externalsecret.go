@@ -85,15 +85,15 @@ func withoutAdditions(observed, desired Spec) Spec {
 	if have == nil || want == nil {
 		return observed
 	}
-	common := func(a, b map[string]string) map[string]string {
-		a = maps.Clone(a)
-		maps.DeleteFunc(a, func(k, _ string) bool { _, ok := b[k]; return !ok })
-		return a
+	onlyWanted := func(entries, wanted map[string]string) map[string]string {
+		kept := maps.Clone(entries)
+		maps.DeleteFunc(kept, func(k, _ string) bool { _, ok := wanted[k]; return !ok })
+		return kept
 	}
 	t := *have
-	t.Data = common(t.Data, want.Data)
-	t.Metadata.Labels = common(t.Metadata.Labels, want.Metadata.Labels)
-	t.Metadata.Annotations = common(t.Metadata.Annotations, want.Metadata.Annotations)
+	t.Data = onlyWanted(t.Data, want.Data)
+	t.Metadata.Labels = onlyWanted(t.Metadata.Labels, want.Metadata.Labels)
+	t.Metadata.Annotations = onlyWanted(t.Metadata.Annotations, want.Metadata.Annotations)
 	observed.Target.Template = &t
 	return observed
 }
@@ -121,15 +121,16 @@ func (d *Delivery) ComposeExternalSecret(store v1alpha1.SecretStoreReference, ve
 	spec.Target.CreationPolicy, spec.Target.DeletionPolicy = "Owner", "Retain"
 	extract := &spec.DataFrom[0].Extract
 	extract.ConversionStrategy, extract.DecodingStrategy, extract.MetadataPolicy = "Default", "None", "None"
-	extract.Key, extract.Version = d.Path, d.PinnedVersion()
+	extract.Key = d.Path
 	if version.Version > 0 {
 		extract.Version = strconv.FormatInt(version.Version, 10)
-	}
-	if observed := es.Metadata.Annotations[annotationCreated]; observed != "" {
-		es.DesiredAnnotations[annotationCreated] = observed
+	} else {
+		extract.Version = d.PinnedVersion()
 	}
 	if !version.CreatedTime.IsZero() {
 		es.DesiredAnnotations[annotationCreated] = version.CreatedTime.UTC().Format(time.RFC3339)
+	} else if observed := es.Metadata.Annotations[annotationCreated]; observed != "" {
+		es.DesiredAnnotations[annotationCreated] = observed
 	}
 	d.store = store // For the messages of DeliveredCondition.
 	es.Normalize = withoutAdditions
@@ -180,7 +181,7 @@ func (d *Delivery) DeliveredCondition(ct, waitingMessage string) composite.Condi
 		return composite.Waiting(ct, "%s", waitingMessage)
 	case d.foundNoData():
 		return composite.False(ct, v1alpha1.ReasonSyncFailed, "%s: the KV secret %q is empty. %s", store, d.Path, advice)
-	case ready.Status != corev1.ConditionFalse:
+	case ready.Status != corev1.ConditionFalse: // All later cases are failures.
 		return composite.Waiting(ct, "External Secrets has not processed the current spec of %s yet.", es)
 	case ready.Message == messageNotOwner || ready.Message == messageOwned:
 		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q belongs to another owner: %s", d.Secret, d.ConflictAdvice)

@@ -27,7 +27,7 @@ const ResourceCheck = "check"
 // copiedFields go from a contract's spec to its SecretCheck.
 var copiedFields = []string{"secretRef", "requiredKeys", "externalSecretRef", "workloadRefs", "injection", "rotation", "policy", "checkRequest"}
 
-// undelivered are the reasons of Satisfied that a failed provision can cause.
+// undelivered are the reasons of the condition Satisfied that a failure of spec.provision can cause.
 var undelivered = []string{
 	string(contract.ReasonSecretNotFound), string(contract.ReasonExternalSecretNotFound), string(contract.ReasonExternalSecretNotReady),
 }
@@ -85,13 +85,14 @@ func composeCheck(b *composite.Builder, p *provision) *check {
 	c.GenerateName = true
 	spec := composite.OwnSpec(b.Composite)
 	forProvider := composite.Pick(spec, copiedFields...).AsMap()
-	forProvider["contractGeneration"] = b.Subject.Generation
 	if b.Subject.ClaimDiffers {
 		// Crossplane has not copied the claim's latest spec to the composite resource yet. Until then,
 		// the check keeps its previous contractGeneration, and its result does not count.
 		forProvider["contractGeneration"] = b.Subject.ReportableGeneration(c.Spec.ForProvider.ContractGeneration)
+	} else {
+		forProvider["contractGeneration"] = b.Subject.Generation
 	}
-	if p != nil {
+	if p != nil { // The contract has spec.provision.
 		// The contract is satisfied only if its own ExternalSecret delivers the Secret.
 		policy := spec.GetFields()["policy"].GetStructValue().AsMap()
 		policy["requireExternalSecretReady"] = true

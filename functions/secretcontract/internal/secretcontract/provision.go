@@ -25,8 +25,7 @@ import (
 type provision struct {
 	spec         *v1alpha1.Provision
 	requiredKeys []string
-	// delivery has the BaoSecret and the ExternalSecret.
-	delivery *delivery.Delivery
+	delivery     *delivery.Delivery
 }
 
 // newProvision returns the provision of a contract, or nil if it has none.
@@ -40,7 +39,8 @@ func newProvision(b *composite.Builder, spec v1alpha1.SecretContractSpec) *provi
 	d.Path = names.ContractPath(b.Subject.Namespace, ptr.Deref(spec.Provision.Path, b.Subject.Name))
 	d.Secret = spec.SecretRef.Name
 	d.ConflictAdvice = "create the contract again with the name of another Secret."
-	// Ignore an ExternalSecret that writes another Secret, so that the new name is checked first.
+	// If the ExternalSecret writes a Secret with another name, treat it as missing. Then compose waits
+	// until the SecretCheck has verified that the name in the spec is free.
 	if es := d.ExternalSecret; es.Spec.Target.Name != d.Secret {
 		es.Exists, es.Conditions = false, composite.Conditions{}
 	}
@@ -88,7 +88,7 @@ func nameStateOf(c *check) nameState {
 		return nameUsable
 	case secret.Status != corev1.ConditionTrue:
 		return nameUnknown
-	case externalSecret.Status == corev1.ConditionTrue:
+	case externalSecret.Status == corev1.ConditionTrue: // The Secret exists, and the provision has written it.
 		return nameUsable
 	case externalSecret.Status == corev1.ConditionFalse && externalSecret.Reason == contract.ReasonExternalSecretNotFound:
 		return nameTaken
@@ -98,24 +98,25 @@ func nameStateOf(c *check) nameState {
 
 // compose composes the BaoSecret and then the ExternalSecret. Resources that exist stay composed.
 // It returns the condition Provisioned.
-func (p *provision) compose(name nameState) composite.Condition {
+func (p *provision) compose(secretName nameState) composite.Condition {
 	const ct = v1alpha1.TypeProvisioned
 	d := p.delivery
-	started := name == nameUsable || d.BaoSecret.Exists || d.ExternalSecret.Exists
+	started := secretName == nameUsable || d.BaoSecret.Exists || d.ExternalSecret.Exists
 	if started {
 		p.composeBaoSecret()
 	}
 	store, storeKnown := p.store()
 	// A BaoSecret is ready only if this contract owns the KV secret. Before that, a shared store could
 	// deliver the values of another owner.
-	if d.ExternalSecret.Exists || (name == nameUsable && d.BaoSecret.Ready() && storeKnown) {
+	canDeliver := secretName == nameUsable && d.BaoSecret.Ready() && storeKnown
+	if d.ExternalSecret.Exists || canDeliver {
 		d.ComposeExternalSecret(store, d.KV().KVVersion, nil)
 	}
 
 	const waiting = "The Secret is delivered after its data is stored in OpenBao."
 	stored := d.StoredCondition(ct, waiting)
 	switch {
-	case name == nameTaken && !d.ExternalSecret.Exists:
+	case secretName == nameTaken && !d.ExternalSecret.Exists:
 		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q exists and does not belong to this contract: %s", d.Secret, d.ConflictAdvice)
 	case !started:
 		return composite.Waiting(ct, "The Secret is created after the SecretCheck has verified that no Secret has this name.")
@@ -142,7 +143,7 @@ func (p *provision) composeBaoSecret() {
 // of the provider config, and is then unknown until the BaoSecret reports that method.
 func (p *provision) store() (store v1alpha1.SecretStoreReference, known bool) {
 	switch p.delivery.Method(p.spec.SecretStoreRef) {
-	case "":
+	case "": // The BaoSecret has not reported the default method yet.
 		return p.delivery.CurrentStore(), false
 	case openbaov1alpha1.AccessShared:
 		return p.spec.SecretStoreRef, true

@@ -42,20 +42,21 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	// The PGDatabase comes first. Its preflight checks run before the credential exists, and it
 	// changes nothing on the server until then.
 	t.composeDatabase()
-	t.credential.planRotation(t.database)
+	t.credential.plan = t.credential.planRotation(t.database)
 	if t.credential.BaoSecret.Exists || t.preflightPassed() {
-		t.credential.store()
+		t.credential.composeKVSecret()
 	}
 	t.access = t.composeAccess()
-	// The first delivery waits for the wanted store. An existing ExternalSecret is kept.
+	// The first delivery waits for the database and the secret store. An existing ExternalSecret stays.
 	if t.credential.ExternalSecret.Exists || (t.databaseProvisioned() && t.access.ready) {
 		t.credential.deliver()
 	}
-	logins := t.composeLogins()
+	loginsReady := t.composeLogins()
+	// A removed login that may still have access matters more than the state of the other logins.
 	if revoking := t.composeRemovedLogins(); len(revoking) > 0 {
-		logins = composite.Waiting(v1alpha1.TypeLoginsReady, "%s", strings.Join(revoking, " "))
+		loginsReady = composite.Waiting(v1alpha1.TypeLoginsReady, "%s", strings.Join(revoking, " "))
 	}
-	out := t.report(logins)
+	out := t.report(loginsReady)
 	return out, t.Err
 }
 
@@ -76,10 +77,9 @@ func newTenant(in composite.Input) (*tenant, error) {
 	t.credential = t.newCredential("", names.Path(b.Subject.Namespace, b.Subject.Name), *t.spec.SecretName)
 	t.credential.verifiedVersion = t.database.Status.AtProvider.CredentialVersion.KV
 	t.credential.setRole(*t.spec.Owner, t.spec.Rotation, t.database.Status.AtProvider.CredentialObservation)
-	// While the Tenant imports an existing database, the credential keeps its user name and password.
-	// If the user reports them as leaked (rotation.leakedAt), a rotation must replace them at once. A
-	// rotation needs a first version of the KV secret, so the import continues until that exists.
-	mustReplaceImported := t.credential.leakedAt() != nil && t.credential.KV().Version > 0
+	// An import keeps the existing user name and password, unless the user reports them as leaked.
+	// Then a rotation replaces them, as soon as the KV secret has a first version to rotate.
+	mustReplaceImported := t.credential.lastLeak() != nil && t.credential.KV().Version > 0
 	if !mustReplaceImported {
 		t.credential.imported = ptr.Deref(t.database.Status.AtProvider.Import, postgresqlv1alpha1.ImportObservation{})
 	}

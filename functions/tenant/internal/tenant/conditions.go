@@ -12,7 +12,7 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/composite"
 )
 
-// conditions returns all conditions, always in the same order.
+// conditions returns the conditions of the database and its owner role, always in the same order.
 func (t *tenant) conditions() []composite.Condition {
 	projected := t.credential.DeliveredCondition(v1alpha1.TypeSecretProjected, messageNoSecret)
 	return []composite.Condition{t.credentialCondition(), t.databaseCondition(), t.accessCondition(), projected, t.loginVerified()}
@@ -36,7 +36,7 @@ func (t *tenant) credentialCondition() composite.Condition {
 	c := t.credential.StoredCondition(v1alpha1.TypeCredentialReady, messageNoCredential)
 	if c.Status == corev1.ConditionTrue {
 		// A rotation that waits only adds a message, because the current credential works.
-		c.Message = t.credential.waitMessage
+		c.Message = t.credential.plan.waitMessage
 	}
 	return c
 }
@@ -50,7 +50,8 @@ func (t *tenant) databaseCondition() composite.Condition {
 	c := t.database.Condition(ct, postgresqlv1alpha1.TypePreflightPassed, postgresqlv1alpha1.TypeRoleReady,
 		postgresqlv1alpha1.TypeDatabaseReady, postgresqlv1alpha1.TypeExtensionsReady, xpv2.TypeSynced)
 	r := xpv2.ConditionReason(c.Reason)
-	if r == postgresqlv1alpha1.ReasonCredentialNotReady && t.database.Status.AtProvider.DatabaseOID > 0 {
+	databaseExists := t.database.Status.AtProvider.DatabaseOID > 0
+	if r == postgresqlv1alpha1.ReasonCredentialNotReady && databaseExists {
 		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: c.Reason, Message: messageNotCompared}
 	}
 	switch r {
@@ -76,9 +77,11 @@ func (t *tenant) loginVerified() composite.Condition {
 	}
 	c := t.database.Condition(ct, postgresqlv1alpha1.TypeLoginVerified)
 	r := xpv2.ConditionReason(c.Reason)
-	if r == postgresqlv1alpha1.ReasonPending || (r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.ExternalSecret.Ready()) {
+	awaitsDelivery := r == postgresqlv1alpha1.ReasonSecretNotReady && !t.credential.ExternalSecret.Ready()
+	if r == postgresqlv1alpha1.ReasonPending || awaitsDelivery {
 		return composite.Waiting(ct, messageNoLogin)
 	}
+	// If c is True, it has the reason Available. Do not let that hide the caveat AddressNotChecked.
 	observed := t.database.Status.GetCondition(postgresqlv1alpha1.TypeLoginVerified)
 	if c.Status == corev1.ConditionTrue && observed.Reason == postgresqlv1alpha1.ReasonAddressNotChecked {
 		c.Reason, c.Message = string(observed.Reason), observed.Message

@@ -49,22 +49,19 @@ type credential struct {
 	*delivery.Delivery
 
 	tenant *tenant
-	// imported is the credential that an import needs. It is zero afterwards.
+	// imported is the existing user name and password of a database that the Tenant imports. It is
+	// zero after the import, and without one.
 	imported postgresqlv1alpha1.ImportObservation
 	// firstRole is the role of the first password. Rotations alternate between it and a second role.
 	firstRole string
-	// request is the rotation in the spec of the Tenant.
-	request v1alpha1.TenantRotation
-	// observed is from the status of the PGDatabase or PGLogin.
-	observed postgresqlv1alpha1.CredentialObservation
+	// rotationSpec is spec.rotation of the Tenant, or of its entry in spec.logins.
+	rotationSpec v1alpha1.TenantRotation
+	// roleStatus is from the status of the PGDatabase or PGLogin.
+	roleStatus postgresqlv1alpha1.CredentialObservation
 	// verifiedVersion is the version of the KV secret with which the provider last logged in.
 	verifiedVersion commonv1alpha1.KVVersion
-
-	// Results of planRotation, which must run before store: the desired user name and rotation, and
-	// why a requested rotation has not started.
-	username    string
-	rotation    openbaov1alpha1.Rotation
-	waitMessage string
+	// plan is the result of planRotation. The caller sets it before composeKVSecret.
+	plan rotationPlan
 }
 
 func (t *tenant) newCredential(suffix, path, secret string) *credential {
@@ -73,9 +70,9 @@ func (t *tenant) newCredential(suffix, path, secret string) *credential {
 	return &credential{Delivery: d, tenant: t}
 }
 
-// store composes the BaoSecret. If the PGDatabase reports no connection settings, the BaoSecret
-// keeps its current values.
-func (c *credential) store() {
+// composeKVSecret composes the BaoSecret. If the PGDatabase reports no connection settings, the
+// BaoSecret keeps its current values.
+func (c *credential) composeKVSecret() {
 	p := openbaov1alpha1.BaoSecretParameters{
 		Data: delivery.SelectKeys(c.BaoSecret.Spec.ForProvider.Data, ownedKeys...), DeletionPolicy: c.tenant.spec.DeletionPolicy,
 	}
@@ -85,8 +82,8 @@ func (c *credential) store() {
 	if len(p.Data) == 0 {
 		c.tenant.Fail(fmt.Errorf("%s: spec.forProvider.data: required while the PGDatabase reports no connection settings", c.BaoSecret))
 	}
-	if c.rotation != (openbaov1alpha1.Rotation{}) {
-		p.Rotation = &c.rotation
+	if c.plan.rotation != (openbaov1alpha1.Rotation{}) {
+		p.Rotation = &c.plan.rotation
 	}
 	c.ComposeBaoSecret(p, ownedKeys)
 }
@@ -111,7 +108,7 @@ func (c *credential) data(consumer postgresqlv1alpha1.ConsumerObservation) []ope
 		value(keyPort, strconv.Itoa(int(consumer.Port))),
 		value(keyDatabase, *c.tenant.spec.Database),
 		value(keyOwner, *c.tenant.spec.Owner),
-		value(keyUsername, c.username),
+		value(keyUsername, c.plan.username),
 		password,
 		value(keySSLMode, string(consumer.SSLMode)),
 		openbaov1alpha1.DataItem{Key: keyURI, Template: &uri},
@@ -133,7 +130,8 @@ func (c *credential) value(key string) string {
 // loginIsCurrent reports whether the last successful login was with the current password, or no
 // password exists yet. The conditions cannot tell: a rotation does not change the PGDatabase's generation.
 func (c *credential) loginIsCurrent() bool {
-	return !c.BaoSecret.Exists || c.verifiedVersion.Version > 0 && c.verifiedVersion.Equal(c.KV().KVVersion)
+	verified := c.verifiedVersion.Version > 0 && c.verifiedVersion.Equal(c.KV().KVVersion)
+	return verified || !c.BaoSecret.Exists
 }
 
 // mayBeInherited reports whether the KV secret can be from a deleted Tenant with the same name. It
@@ -143,8 +141,8 @@ func (c *credential) mayBeInherited() bool {
 	return kv.Version > 1 || kv.CreatedTime.Before(&c.BaoSecret.Metadata.CreationTimestamp)
 }
 
-// deliver composes the ExternalSecret. An existing one keeps its store until the wanted store is
-// ready.
+// deliver composes the ExternalSecret. An existing one keeps its current secret store until the store
+// of the Tenant's access method is ready.
 func (c *credential) deliver() {
 	store := c.CurrentStore()
 	if access := c.tenant.access; access.ready {
@@ -159,7 +157,7 @@ func (c *credential) versionToDeliver() commonv1alpha1.KVVersion {
 	switch {
 	case c.loginIsCurrent():
 		return c.KV().KVVersion
-	case c.PinnedVersion() != "":
+	case c.PinnedVersion() != "": // The ExternalSecret already reads a version.
 		return commonv1alpha1.KVVersion{} // With the zero value, the Secret keeps its version.
 	case c.verifiedVersion.Version > 0:
 		return c.verifiedVersion // The ExternalSecret was deleted during a rotation.

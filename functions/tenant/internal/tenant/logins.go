@@ -54,13 +54,13 @@ func (t *tenant) newLogin(entry v1alpha1.TenantLogin) *additionalLogin {
 }
 
 // composeLogins composes the resources of all logins, and returns the condition LoginsReady. It has
-// the most urgent problem of a login. If it is True, its message says why rotations wait.
+// the most urgent problem of a login. Without a problem, its message lists the rotations that wait.
 func (t *tenant) composeLogins() composite.Condition {
 	var conditions []composite.Condition
 	var waitingRotations []string
 	for _, l := range t.logins {
 		conditions = append(conditions, l.compose())
-		if message := l.credential.waitMessage; message != "" {
+		if message := l.credential.plan.waitMessage; message != "" {
 			waitingRotations = append(waitingRotations, l.describe(message))
 		}
 	}
@@ -72,7 +72,6 @@ func (t *tenant) composeLogins() composite.Condition {
 	return c
 }
 
-// describe adds the name of the login to a message.
 func (l *additionalLogin) describe(message string) string {
 	return fmt.Sprintf("Login %q: %s", l.entry.Name, message)
 }
@@ -97,14 +96,15 @@ func (l *additionalLogin) compose() composite.Condition {
 
 	// 2. The BaoSecret, which generates the password.
 	if l.expired() {
-		c.request.Every = nil // An expired login cannot rotate, and would be reported as overdue.
+		c.rotationSpec.Every = nil // An expired login cannot rotate, and would be reported as overdue.
 	}
-	c.planRotation(l.pgLogin)
+	c.plan = c.planRotation(l.pgLogin)
 	_, settingsKnown := t.connectionSettings()
 	if c.BaoSecret.Exists || (settingsKnown && l.usernameIsKnown()) {
-		c.store()
+		c.composeKVSecret()
 	}
 	passwordWorks := c.BaoSecret.Ready() && l.pgLogin.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified) && c.loginIsCurrent()
+	// The PGLogin of step 1 counts as ready only when that password works, or the login has expired.
 	l.pgLogin.SetReady(l.expired() || (l.pgLogin.Ready() && passwordWorks))
 
 	// 3. The ExternalSecret, which writes the Secret.
@@ -141,9 +141,10 @@ func (l *additionalLogin) secretTaken() bool {
 
 // usernameIsKnown reports whether a new BaoSecret can get the right user name. A new login starts
 // with the first of its two roles. But a recreated Tenant can inherit a login that a rotation has
-// moved to the second role. So it waits until the PGLogin reports the current role.
+// moved to the second role. In that case, only the status of the PGLogin has the right user name.
 func (l *additionalLogin) usernameIsKnown() bool {
-	return l.credential.observed.Login != "" || !l.tenant.credential.mayBeInherited()
+	reported := l.credential.roleStatus.Login != ""
+	return reported || !l.tenant.credential.mayBeInherited()
 }
 
 // deliverable reports whether the role and the password exist, and External Secrets can deliver

@@ -69,7 +69,7 @@ func (o *ownStore) keep() {
 // update creates or changes the policy, the role and the store, each when the previous one is
 // ready. Until then, an existing resource keeps its spec.
 func (o *ownStore) update() {
-	o.keep()
+	o.keep() // Each Compose below replaces what this has kept.
 	credential := o.tenant.credential
 	if credential.KV().Access == nil || !mountIsExact(credential.KV().Mount) {
 		return
@@ -86,7 +86,8 @@ func (o *ownStore) update() {
 	o.setStoreReadiness()
 }
 
-// setStoreReadiness marks the store as ready if it and its role are. The conditions of a SecretStore have no generation.
+// setStoreReadiness marks the store as ready if it and its role are. It uses WasTrue, which ignores
+// the generation, because the conditions of a SecretStore have none.
 func (o *ownStore) setStoreReadiness() {
 	o.store.SetReady(o.store.Conditions.WasTrue(xpv2.TypeReady) && o.role.Ready())
 }
@@ -95,6 +96,7 @@ func (o *ownStore) setStoreReadiness() {
 // failures only, and has one message for all other steps, to avoid updates of the Tenant.
 func (o *ownStore) notReadyCondition() composite.Condition {
 	const ct = v1alpha1.TypeAccessReady
+	waiting := composite.Waiting(ct, "The policy, the role and the SecretStore are created after the credential is stored.")
 	mount := o.tenant.credential.KV().Mount
 	// Synced comes first, because it has the error if the creation fails. Ready is Creating then.
 	policy := o.policy.Condition(ct, xpv2.TypeSynced, xpv2.TypeReady)
@@ -102,6 +104,7 @@ func (o *ownStore) notReadyCondition() composite.Condition {
 	storeFailed := !o.store.Conditions.None() && !o.store.Conditions.WasTrue(xpv2.TypeReady)
 	switch {
 	case mount == "": // The BaoSecret has not reported it yet.
+		return waiting
 	case !mountIsExact(mount):
 		return composite.False(ct, v1alpha1.ReasonPathNotExact, "An OpenBao policy cannot allow only the KV secret %q: "+
 			"the mount must have only letters, digits and . _ / -, and no segment data or metadata.", mount+"/"+o.tenant.credential.Path)
@@ -113,7 +116,7 @@ func (o *ownStore) notReadyCondition() composite.Condition {
 		return composite.False(ct, v1alpha1.ReasonStoreNotReady, "%s cannot log in to OpenBao. The cause is in its events. "+
 			"ServiceAccount %q must exist. External Secrets tries again every few minutes.", o.store, o.accountName())
 	}
-	return composite.Waiting(ct, "The policy, the role and the SecretStore are created after the credential is stored.")
+	return waiting
 }
 
 // plainPath matches paths without special characters. In a policy, OpenBao gives a meaning to a *
@@ -179,7 +182,7 @@ type roleParameters struct {
 // composeRole lets one ServiceAccount of this namespace log in, with the policy and nothing else.
 func (o *ownStore) composeRole() {
 	t := o.tenant
-	if o.accountName() == o.account.Name {
+	if o.accountName() == o.account.Name { // The spec names no other ServiceAccount.
 		o.composeAccount()
 	}
 	auth := t.credential.KV().Access.Kubernetes
@@ -207,7 +210,7 @@ func (o *ownStore) accountName() string {
 	return o.account.Name
 }
 
-// composeAccount composes the ServiceAccount of the store. It has no spec, which Compose needs.
+// composeAccount composes the ServiceAccount of the store. It cannot use Compose, which adds a spec.
 func (o *ownStore) composeAccount() {
 	t := o.tenant
 	t.Resources[resourceAccount] = composite.Resource{Ready: o.account.Exists, Manifest: t.Encode(map[string]any{

@@ -57,7 +57,7 @@ func (t *tenant) phase(cause composite.Condition) v1alpha1.TenantPhase {
 	delivered := t.credential.BaoSecret.Ready() && t.credential.ExternalSecret.Ready()
 	accessSatisfied := t.access.ready || !t.needsAccess()
 
-	switch {
+	switch { // From the last step to the first: the phase is the latest step that is complete.
 	case t.database.Ready() && delivered && accessSatisfied:
 		return v1alpha1.PhaseReady
 	case t.credential.Written():

@@ -21,8 +21,8 @@ import (
 // returns a message for each of these logins that may still have access.
 //
 // Crossplane deletes a resource that is not composed. But the provider then keeps the role or the
-// KV secret, unless the resource is marked as removed. So a resource stays composed until it has
-// the mark. A PGLogin also stays until the provider has revoked its access.
+// KV secret, unless the resource has the removal mark: AnnotationRemoved and the policy Delete. So a
+// resource stays composed until it has the mark, and a PGLogin also until its access is revoked.
 func (t *tenant) composeRemovedLogins() (revoking []string) {
 	for _, login := range t.removedLogins(prefixLogin) {
 		pgLogin := composite.Get[untypedSpec, struct{}](t.Builder, prefixLogin+login, postgresqlv1alpha1.PGLoginGroupVersionKind)
@@ -31,14 +31,15 @@ func (t *tenant) composeRemovedLogins() (revoking []string) {
 		if !revoked {
 			revoking = append(revoking, fmt.Sprintf("The removed login %q may still have access: see %s.", login, pgLogin))
 		}
-		if !revoked || !markedAsRemoved(pgLogin) {
-			markAsRemoved(pgLogin)
+		canDelete := revoked && markedAsRemoved(pgLogin)
+		if !canDelete {
+			keepWithRemovalMark(pgLogin)
 		}
 	}
 	for _, login := range t.removedLogins(prefixCredential) {
 		baoSecret := composite.Get[untypedSpec, struct{}](t.Builder, prefixCredential+login, openbaov1alpha1.BaoSecretGroupVersionKind)
 		if !markedAsRemoved(baoSecret) {
-			markAsRemoved(baoSecret)
+			keepWithRemovalMark(baoSecret)
 		}
 	}
 	return revoking
@@ -64,8 +65,8 @@ func markedAsRemoved(r *composite.Composed[untypedSpec, struct{}]) bool {
 	return r.Metadata.Annotations[commonv1alpha1.AnnotationRemoved] != "" && policy == string(commonv1alpha1.DeletionDelete)
 }
 
-// markAsRemoved composes a resource with its observed spec, the annotation and the policy Delete.
-func markAsRemoved(r *composite.Composed[untypedSpec, struct{}]) {
+// keepWithRemovalMark composes a resource with its observed spec and the mark.
+func keepWithRemovalMark(r *composite.Composed[untypedSpec, struct{}]) {
 	forProvider, ok := r.Spec["forProvider"].(map[string]any)
 	if !ok {
 		return // The schemas require it.

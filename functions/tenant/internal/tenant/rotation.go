@@ -37,50 +37,66 @@ const overdueAfter = 7 * 24 * time.Hour
 
 const messageRotationWaits = "The rotation starts after the current credential is delivered and its login is verified."
 
-// setRole connects the credential with its role.
-func (c *credential) setRole(name string, request *v1alpha1.TenantRotation, observed postgresqlv1alpha1.CredentialObservation) {
-	c.firstRole, c.request, c.observed = name, ptr.Deref(request, v1alpha1.TenantRotation{}), observed
+// setRole sets the first role, its spec.rotation, and the status that the provider reports for it.
+func (c *credential) setRole(name string, spec *v1alpha1.TenantRotation, status postgresqlv1alpha1.CredentialObservation) {
+	c.firstRole, c.rotationSpec, c.roleStatus = name, ptr.Deref(spec, v1alpha1.TenantRotation{}), status
 }
 
 // secondLogin returns the role that alternates with the first role.
 func (c *credential) secondLogin() *postgresqlv1alpha1.SecondLogin {
-	return &postgresqlv1alpha1.SecondLogin{Name: dbname.SecondLogin(c.firstRole), UsernameKey: keyUsername, Overlap: c.request.Overlap, LeakedAt: c.leakedAt()}
+	return &postgresqlv1alpha1.SecondLogin{
+		Name: dbname.SecondLogin(c.firstRole), UsernameKey: keyUsername, Overlap: c.rotationSpec.Overlap, LeakedAt: c.lastLeak(),
+	}
 }
 
-// planRotation sets c.username and c.rotation, which become the spec of the BaoSecret. They keep their
-// current values unless a rotation starts. If one is due but must wait, c.waitMessage says why.
-//
-// A rotation changes both in one update. So one version of the KV secret has the new user name and
-// the new password, and the previous credential keeps working.
-func (c *credential) planRotation(role roleResource) {
-	// An import dictates the user name. Otherwise the BaoSecret has it or, if that is new, the provider.
-	c.username = c.roleOf(cmp.Or(c.imported.Username, c.value(keyUsername), c.observed.Login))
-	c.rotation = c.lastRotation()
-	if every := c.request.Every; every != nil {
-		c.rotation.MaxAge = &metav1.Duration{Duration: every.Duration + overdueAfter}
-	}
+// A rotationPlan is the user name and the rotation for the spec of the BaoSecret. A rotation changes
+// both in one update, so one version of the KV secret has the new user name and the new password.
+type rotationPlan struct {
+	username string
+	rotation openbaov1alpha1.Rotation
+	// waitMessage says why a rotation that is due has not started.
+	waitMessage string
+}
 
-	// Three fields of the Tenant's spec.rotation can ask for a rotation: leakedAt, trigger and every.
-	next := openbaov1alpha1.Rotation{Trigger: cmp.Or(c.request.Trigger, c.rotation.Trigger), LeakedAt: c.leakedAt(), MaxAge: c.rotation.MaxAge}
-	leaked, scheduled := commonv1alpha1.Later(next.LeakedAt, c.rotation.LeakedAt), c.rotationTime()
+// planRotation returns new values if a rotation starts now, and otherwise the current ones. Three
+// fields of spec.rotation can make a rotation due: leakedAt, trigger and every.
+func (c *credential) planRotation(role roleResource) rotationPlan {
+	last := c.lastRotation()
+	if every := c.rotationSpec.Every; every != nil {
+		last.MaxAge = &metav1.Duration{Duration: every.Duration + overdueAfter}
+	}
+	unchanged := rotationPlan{username: c.storedUsername(), rotation: last}
+	next := openbaov1alpha1.Rotation{Trigger: cmp.Or(c.rotationSpec.Trigger, last.Trigger), LeakedAt: c.lastLeak(), MaxAge: last.MaxAge}
+	newLeak := commonv1alpha1.Later(next.LeakedAt, last.LeakedAt)
+	scheduled := c.rotationTime()
+
 	switch {
-	case leaked: // A leaked password is replaced without waiting.
-	case next.Trigger != c.rotation.Trigger:
-		c.waitMessage = c.rotationWaitMessage(role)
+	case newLeak: // The replacement of a leaked password never waits.
+		return rotationPlan{username: c.nextUsername(newLeak), rotation: next}
+	case next.Trigger != last.Trigger:
+		unchanged.waitMessage = c.rotationWaitMessage(role)
 	case !scheduled.IsZero() && !scheduled.After(c.tenant.Now):
 		next.ScheduledTime = &metav1.Time{Time: scheduled}
-		c.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.Ready()), c.rotationWaitMessage(role))
+		unchanged.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.Ready()), c.rotationWaitMessage(role))
 	default:
-		return // No rotation is due.
+		return unchanged // No rotation is due.
 	}
-	if c.waitMessage == "" {
-		c.username, c.rotation = c.nextUsername(leaked), next
+	if unchanged.waitMessage != "" {
+		return unchanged // A rotation is due, but must wait.
 	}
+	return rotationPlan{username: c.nextUsername(newLeak), rotation: next}
 }
 
-// rotationWaitMessage is empty if the other role is unused and the current one works.
+// storedUsername returns the user name that the BaoSecret has without a new rotation. An import
+// dictates it. A BaoSecret that does not exist yet gets the role that the provider reports.
+func (c *credential) storedUsername() string {
+	return c.roleOf(cmp.Or(c.imported.Username, c.value(keyUsername), c.roleStatus.Login))
+}
+
+// rotationWaitMessage says why a rotation cannot start now, or is empty. A rotation needs the role of
+// the previous password, so that role must be unused, and the current password must work.
 func (c *credential) rotationWaitMessage(role roleResource) string {
-	previous := c.observed.PreviousLogin
+	previous := c.roleStatus.PreviousLogin
 	loginVerified := role.Current().AreTrue(postgresqlv1alpha1.TypeLoginVerified)
 	currentWorks := loginVerified && c.loginIsCurrent() && c.BaoSecret.Conditions.AreTrue(xpv2.TypeReady, xpv2.TypeSynced)
 	switch {
@@ -98,18 +114,22 @@ func (c *credential) rotationWaitMessage(role roleResource) string {
 }
 
 // nextUsername returns the role that gets the new password.
-func (c *credential) nextUsername(leaked bool) string {
-	// The role that the provider reports as current. During a rotation, c.username is ahead of it.
-	activeRole := c.roleOf(cmp.Or(c.observed.Login, c.username))
+//
+// The stored and the active role differ only during a rotation: in one from A to B, the BaoSecret
+// already stores B while the provider still reports A as active. After a leak, B then gets another
+// new password. That is safe, because the provider first revokes both roles.
+func (c *credential) nextUsername(newLeak bool) string {
+	stored := c.storedUsername()
+	active := c.roleOf(cmp.Or(c.roleStatus.Login, stored))
 	switch {
 	case !c.BaoSecret.Exists:
-		return c.username // This is the first password.
+		return stored // This is the first password.
 	case c.rotatesInPlace():
-		return activeRole
-	case leaked:
-		return c.otherRole(activeRole) // A rotation may be unfinished. The provider revokes both roles first.
+		return active
+	case newLeak:
+		return c.otherRole(active)
 	}
-	return c.otherRole(c.username)
+	return c.otherRole(stored)
 }
 
 // rotatesInPlace reports whether the user name stays: the overlap is 0, or the password is lost.
@@ -118,8 +138,8 @@ func (c *credential) rotatesInPlace() bool {
 	return c.secondLogin().KeepsUsername() || ready.Reason == openbaov1alpha1.ReasonDataLost
 }
 
-// lastRotation returns the request for which the current password was generated, or is being
-// generated.
+// lastRotation returns the rotation that was started last. It is in the spec of the BaoSecret. If
+// that has none, for example because it was recreated, the KV secret still has it.
 func (c *credential) lastRotation() openbaov1alpha1.Rotation {
 	kv := c.KV()
 	if r := c.BaoSecret.Spec.ForProvider.Rotation; r != nil {
@@ -128,21 +148,28 @@ func (c *credential) lastRotation() openbaov1alpha1.Rotation {
 	return openbaov1alpha1.Rotation{Trigger: kv.RotationTrigger, ScheduledTime: kv.RotationScheduledTime, LeakedAt: kv.RotationLeakedAt}
 }
 
-// leakedAt returns the last leak, or nil. It never goes back, so GitOps can remove or revert the field.
-func (c *credential) leakedAt() *metav1.Time {
-	known := commonv1alpha1.Latest(c.observed.LeakedAt, c.lastRotation().LeakedAt)
-	if t := c.request.LeakedAt; t != nil && t.Sub(c.tenant.Now) <= maxClockSkew {
-		return commonv1alpha1.Latest(t, known)
+// lastLeak returns the time of the last leak that the user has reported, or nil. The provider and the
+// BaoSecret remember it, so it stays if GitOps removes or reverts spec.rotation.leakedAt.
+func (c *credential) lastLeak() *metav1.Time {
+	remembered := commonv1alpha1.Latest(c.roleStatus.LeakedAt, c.lastRotation().LeakedAt)
+	if c.specLeakIsInFuture() {
+		return remembered
 	}
-	return known
+	return commonv1alpha1.Latest(c.rotationSpec.LeakedAt, remembered)
+}
+
+func (c *credential) specLeakIsInFuture() bool {
+	return c.rotationSpec.LeakedAt != nil && c.rotationSpec.LeakedAt.Sub(c.tenant.Now) > maxClockSkew
 }
 
 // leakMessage says who may still have access after a leak. It is empty when both roles are revoked.
 func (c *credential) leakMessage() string {
+	specLeakIgnored := c.specLeakIsInFuture() && commonv1alpha1.Later(c.rotationSpec.LeakedAt, c.lastLeak())
+	lastRevokedLeak := c.roleStatus.LeakedAt
 	switch {
-	case commonv1alpha1.Later(c.request.LeakedAt, c.leakedAt()):
+	case specLeakIgnored:
 		return "The leaked credential still works, because rotation.leakedAt is in the future. Set it to the current time."
-	case c.BaoSecret.Exists && commonv1alpha1.Later(c.leakedAt(), c.observed.LeakedAt):
+	case c.BaoSecret.Exists && commonv1alpha1.Later(c.lastLeak(), lastRevokedLeak):
 		return fmt.Sprintf("The leaked roles %q and %q may still have access.", c.firstRole, c.secondLogin().Name)
 	}
 	return ""
@@ -165,7 +192,7 @@ func (c *credential) otherRole(role string) string {
 
 // status describes the credential, or returns nil if there is none yet.
 func (c *credential) status() *v1alpha1.TenantCredential {
-	created, o := c.createdTime(), c.observed
+	created, o := c.createdTime(), c.roleStatus
 	if created.IsZero() || o.Login == "" {
 		return nil
 	}

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	postgresqlv1alpha1 "github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
@@ -19,12 +22,11 @@ const slotLength = 30 * time.Minute
 
 // rotationTime returns when the next automatic rotation starts. It is zero without a schedule.
 //
-// Nothing stores the schedule. An overdue rotation starts in the next slot, and then the new password
-// has a new age. Each Tenant has its own slot, so that the rotations of many Tenants are spread over
-// the window or, without a window, over the day.
+// It is the Tenant's first slot that begins after the password is due, and has not ended. So an
+// overdue rotation starts in the next slot, and nothing has to store a schedule.
 func (c *credential) rotationTime() time.Time {
-	t, r, from := c.tenant, c.request, c.createdTime()
-	if r.Every == nil || from.IsZero() {
+	t, from := c.tenant, c.createdTime()
+	if c.rotationSpec.Every == nil || from.IsZero() {
 		return time.Time{}
 	}
 	// The creation time comes from OpenBao's clock. If that is behind, count from the last
@@ -32,20 +34,14 @@ func (c *credential) rotationTime() time.Time {
 	if last := c.lastRotation().ScheduledTime; last != nil && last.After(from) && !last.After(t.Now) {
 		from = last.Time
 	}
-	due := from.Add(r.Every.Duration)
+	due := from.Add(c.rotationSpec.Every.Duration)
 
-	window, windowLength := v1alpha1.RotationWindow{Start: "00:00"}, 24*time.Hour
-	if r.Window != nil {
-		window, windowLength = *r.Window, defaultWindow
-	}
-	if window.Duration != nil {
-		windowLength = window.Duration.Duration
+	window, windowLength := v1alpha1.RotationWindow{Start: "00:00"}, 24*time.Hour // Without a window: the whole day.
+	if w := c.rotationSpec.Window; w != nil {
+		window, windowLength = *w, ptr.Deref(w.Duration, metav1.Duration{Duration: defaultWindow}).Duration
 	}
 	start, _ := time.Parse("15:04", window.Start) // validateWindow has checked it.
-	h := fnv.New64a()
-	_, _ = h.Write([]byte(t.Subject.UID)) // It returns no error.
-	offset := time.Duration(h.Sum64() % uint64(windowLength-slotLength)).Truncate(time.Second)
-
+	offset := t.slotOffset(windowLength)
 	earliest := t.Now.UTC()
 	if due.After(earliest) {
 		earliest = due.UTC()
@@ -60,6 +56,14 @@ func (c *credential) rotationTime() time.Time {
 			return slot
 		}
 	}
+}
+
+// slotOffset returns how long after the start of the window the Tenant's slot begins. It comes from a
+// hash of the UID, which spreads the rotations of many Tenants over the window.
+func (t *tenant) slotOffset(windowLength time.Duration) time.Duration {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(t.Subject.UID)) // It returns no error.
+	return time.Duration(h.Sum64() % uint64(windowLength-slotLength)).Truncate(time.Second)
 }
 
 // createdTime returns when the current password was generated. It is zero if that is unknown.
@@ -98,7 +102,7 @@ func (c *credential) automaticRotationWaitMessage(roleReady bool) string {
 	return ""
 }
 
-// hasRecentHeartbeat requires the ClusterProviderConfig of the PostgreSQL server, and checks its
+// hasRecentHeartbeat fetches the ClusterProviderConfig of the PostgreSQL server, and checks its
 // heartbeat: a timestamp that the running provider reports in the status. A stopped provider would
 // start the rotation later, outside the window. The heartbeat also reveals a wrong clock.
 func (t *tenant) hasRecentHeartbeat() bool {

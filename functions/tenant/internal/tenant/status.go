@@ -12,21 +12,15 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/delivery"
 )
 
-// report returns the composed resources with the status and the conditions of the Tenant. The
-// argument is the condition LoginsReady.
-func (t *tenant) report(logins composite.Condition) *composite.Composition {
-	xr, conditions := t.Composite, t.conditions()
-	cause := t.cause(conditions)
-	status := t.status(t.phase(cause))
-	// Crossplane never removes a condition, so it must stay correct after the last login is removed.
-	if len(t.logins) > 0 || composite.HasCondition(xr, v1alpha1.TypeLoginsReady) {
-		conditions = append(conditions, logins)
+// report returns the composed resources with the status and the conditions of the Tenant.
+func (t *tenant) report(loginsReady composite.Condition) *composite.Composition {
+	conditions := t.conditions()
+	phase, cause := t.phaseAndCause(conditions, loginsReady)
+	status, ready := t.status(phase), phase == v1alpha1.PhaseReady
+	// Crossplane never removes a condition, so LoginsReady must stay correct after the last login is removed.
+	if len(t.logins) > 0 || composite.HasCondition(t.Composite, v1alpha1.TypeLoginsReady) {
+		conditions = append(conditions, loginsReady)
 	}
-	if status.Phase == v1alpha1.PhaseReady && logins.Status != corev1.ConditionTrue {
-		// The database works. Ready waits for all logins.
-		status.Phase, cause = v1alpha1.PhaseCredentialProjected, logins
-	}
-	ready := status.Phase == v1alpha1.PhaseReady
 	out := &composite.Composition{
 		Resources:    t.Resources,
 		Conditions:   append(conditions, composite.Availability(ready, cause)),
@@ -47,21 +41,38 @@ func (t *tenant) report(logins composite.Condition) *composite.Composition {
 	return out
 }
 
-// setFullStatus sets out.Status. Crossplane writes the status first and the conditions in a second
-// update, so a client could read a new status with old conditions. To prevent that, the previous
-// status stays until the new conditions are written, and the next call returns the new one.
+// phaseAndCause returns the phase, and the condition that explains why the Tenant is not Ready. The
+// database and its owner role decide both. Additional logins count only when those are ready.
+func (t *tenant) phaseAndCause(ownerConditions []composite.Condition, loginsReady composite.Condition) (v1alpha1.TenantPhase, composite.Condition) {
+	cause := t.cause(ownerConditions)
+	phase := t.phase(cause)
+	if phase == v1alpha1.PhaseReady && loginsReady.Status != corev1.ConditionTrue {
+		return v1alpha1.PhaseCredentialProjected, loginsReady // Stay in the last phase before Ready.
+	}
+	return phase, cause
+}
+
+// setFullStatus sets out.Status to the new status, or to the previous one while conditions change.
+//
+// Crossplane writes the status first and the conditions in a second update, so a client could read a
+// new status with old conditions. Therefore the new status waits for the next call.
 func (t *tenant) setFullStatus(out *composite.Composition, status *v1alpha1.TenantStatus) {
 	xr := t.Composite
+	// 1. Build the new status. The generation goes into the map, because the struct would omit the
+	// value 0, by which ObservedGeneration says that the status is outdated.
 	out.Status = t.Encode(status).AsMap()
-	// The value 0 means that the status is outdated. Set it in the map, because the struct omits 0.
 	out.Status["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, out.Ready)
-	// Clients that wait for Ready read the status next, so it must not be held back then.
+
+	// 2. Use the previous status instead if conditions change. The exception is a Tenant that becomes
+	// Ready, because clients that wait for Ready read the status next.
 	becomesReady := out.Ready && composite.ReportsNotReady(xr)
 	if !becomesReady {
-		out.KeepStatusWhileConditionsChange(xr, t.Subject) // This can replace out.Status, so it comes first.
+		out.KeepStatusWhileConditionsChange(xr, t.Subject)
 	}
-	out.EndCreation(xr) // Adds the generation to conditions that setCreationStatus has left.
-	// Never hold back Delete: a previous status with Retain would hide a risk of data loss.
+
+	// 3. Add to either status what must not wait: the end of the creation, and the policy Delete.
+	// A previous status with Retain would hide a risk of data loss.
+	out.EndCreation(xr)
 	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
 		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
 	}
@@ -81,7 +92,7 @@ func (t *tenant) setCreationStatus(out *composite.Composition, s *v1alpha1.Tenan
 // awaitsFirstLogin reports whether the Tenant has a Secret that was never delivered and verified.
 func (t *tenant) awaitsFirstLogin() bool {
 	ownerIsNew := !t.credential.Written() || t.database.Status.AtProvider.LoginVerifiedTime == nil
-	loginIsNew := func(l *additionalLogin) bool { return l.credential.observed.LoginVerifiedTime == nil && !l.expired() }
+	loginIsNew := func(l *additionalLogin) bool { return l.credential.roleStatus.LoginVerifiedTime == nil && !l.expired() }
 	return ownerIsNew || slices.ContainsFunc(t.logins, loginIsNew)
 }
 
@@ -92,7 +103,7 @@ func (t *tenant) status(phase v1alpha1.TenantPhase) *v1alpha1.TenantStatus {
 	consumer, known := t.connectionSettings()
 	if !known {
 		// Keep the previous connection settings.
-		port, _ := strconv.ParseInt(c.value(keyPort), 10, 32) // Zero is left out.
+		port, _ := strconv.ParseInt(c.value(keyPort), 10, 32) // An invalid port becomes 0, which the status omits.
 		consumer.Host, consumer.HostAddr, consumer.Port = c.value(keyHost), c.value(keyHostAddr), int32(port)
 	}
 	s := &v1alpha1.TenantStatus{

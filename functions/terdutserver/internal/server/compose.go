@@ -28,20 +28,14 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	return composeServer(in)
 }
 
-// report returns the result of the function for either kind.
-func report(b *composite.Builder, ready bool, status any, conditions ...composite.Condition) *composite.Composition {
+// report returns the result of the function for either kind. The cause is the condition that explains
+// why the composite resource is not ready.
+func report(b *composite.Builder, ready bool, cause composite.Condition, status any, conditions []composite.Condition) *composite.Composition {
 	out := &composite.Composition{Resources: b.Resources, Requirements: b.Requirements, Ready: ready, Status: b.Encode(status).AsMap()}
-	out.Conditions = append(slices.Clone(conditions), composite.Availability(ready, cause(conditions)))
+	out.Conditions = append(slices.Clone(conditions), composite.Availability(ready, cause))
 	out.Status["observedGeneration"] = composite.ObservedGeneration(b.Composite, b.Subject, ready)
 	out.KeepStatusWhileConditionsChange(b.Composite, b.Subject)
 	return out
-}
-
-// cause returns the condition that explains why the composite is not Ready. It ignores
-// DatabaseCredentialCurrent, because ServerReady has a better reason while the server starts.
-func cause(conditions []composite.Condition) composite.Condition {
-	counted := slices.DeleteFunc(slices.Clone(conditions), func(c composite.Condition) bool { return c.Type == v1alpha1.TypeDatabaseCredentialCurrent })
-	return composite.Cause(counted, v1alpha1.ReasonConflict)
 }
 
 // anyRemoved reports whether a resource exists that the spec does not contain any more, so that

@@ -32,7 +32,8 @@ type credential struct {
 	secret string
 	// checked is true when the SecretCheck has a result.
 	checked bool
-	exists  xpv2.Condition
+	// existsCondition is the condition SecretExists of that result.
+	existsCondition xpv2.Condition
 	// version is the UID and the resource version of the Secret. It is empty if the Secret does not
 	// exist or cannot be read.
 	version string
@@ -41,9 +42,12 @@ type credential struct {
 }
 
 // missing reports whether the Secret does not exist.
-func (c credential) missing() bool { return c.checked && c.exists.Status == corev1.ConditionFalse }
+func (c credential) missing() bool {
+	return c.checked && c.existsCondition.Status == corev1.ConditionFalse
+}
 
-// composeCredential composes the SecretCheck of the database's Secret.
+// composeCredential composes the SecretCheck of the database's Secret, and sets s.credential from
+// its result.
 func (s *server) composeCredential() {
 	check, ref := s.secretCheck, s.password()
 	if p := check.Spec.ForProvider; ref == nil && !s.database.ready && len(p.RequiredKeys) > 0 {
@@ -61,9 +65,9 @@ func (s *server) composeCredential() {
 		check.SetReady(true) // A failed check also counts as ready. credentialCondition reports the result.
 	}
 	s.credential.secret = ref.Name
-	s.credential.exists, s.credential.checked = check.Current().Get(secretsv1alpha1.TypeSecretExists)
+	s.credential.existsCondition, s.credential.checked = check.Current().Get(secretsv1alpha1.TypeSecretExists)
 	seen := check.Status.AtProvider.ObservedSecret
-	if seen != nil && seen.Name == ref.Name && s.credential.exists.Status == corev1.ConditionTrue {
+	if seen != nil && seen.Name == ref.Name && s.credential.existsCondition.Status == corev1.ConditionTrue {
 		s.credential.version = seen.UID + "/" + seen.ResourceVersion
 		if seen.DataChangedTime != nil {
 			s.credential.changedAt = seen.DataChangedTime.Time
@@ -92,7 +96,8 @@ func (s *server) restartAnnotations() map[string]any {
 	c := s.credential
 	// A Tenant reports the version of its Secret that has logged in. Other databases report none.
 	works := s.database.ready && (s.database.verifiedSecret == "" || s.database.verifiedSecret == c.version)
-	if c.changedSince(d) && works && s.Now.Sub(c.changedAt) >= restartDelay {
+	settled := s.Now.Sub(c.changedAt) >= restartDelay
+	if c.changedSince(d) && works && settled {
 		restart = c.changedAt.UTC().Format(time.RFC3339)
 	}
 	if restart == "" {
@@ -129,7 +134,7 @@ func (s *server) credentialCondition() composite.Condition {
 	case c.missing():
 		return composite.False(ct, v1alpha1.ReasonNotFound, "Secret %q does not exist, so new replicas cannot start.", c.secret)
 	case unreadable:
-		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: string(c.exists.Reason), Message: c.exists.Message}
+		return composite.Condition{Type: ct, Status: corev1.ConditionUnknown, Reason: string(c.existsCondition.Reason), Message: c.existsCondition.Message}
 	case !s.deployment.UpToDate || !rolledOut(s.deployment) || c.changedSince(s.deployment):
 		return composite.Waiting(ct, messageCredential)
 	}

@@ -55,7 +55,6 @@ type database struct {
 	verifiedSecret string
 }
 
-// findDatabase returns the database of the spec.
 func (s *server) findDatabase() database {
 	switch d := s.spec.Database; {
 	case d.TenantRef != nil:
@@ -122,8 +121,8 @@ func (s *server) replicaConnection() connection {
 			c.caSecret = v.Secret.SecretName
 		}
 	}
-	ownDSN := slices.ContainsFunc(s.spec.Env, func(v v1alpha1.ServerEnvVar) bool { return v.Name == envDSN })
-	if c.dsn == "" && !ownDSN {
+	dsnInSpecEnv := slices.ContainsFunc(s.spec.Env, func(v v1alpha1.ServerEnvVar) bool { return v.Name == envDSN })
+	if c.dsn == "" && !dsnInSpecEnv {
 		s.Fail(fmt.Errorf(`observed resource "deployment": container %q has no value for %s, and the database of the spec is not ready`, containerName, envDSN))
 	}
 	return c
@@ -175,29 +174,29 @@ func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) database
 		return databaseFailed(v1alpha1.ReasonNotFound, "%s %q does not exist in this namespace.", ref.Kind, ref.Name)
 	}
 	c := found[0]
-	name, user := ptr.Deref(ref.Database, ""), ptr.Deref(ref.User, "")
+	dbName, user := ptr.Deref(ref.Database, ""), ptr.Deref(ref.User, "")
 	var host, secret string
 	var ready bool
 	if ref.Kind == v1alpha1.ClusterKindCloudNativePG {
 		ready = c.Status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
 		host = ref.Name + "-rw"
 		initial := ptr.Deref(cmp.Or(c.Spec.Bootstrap.InitDB, c.Spec.Bootstrap.Recovery), cnpgDatabase{})
-		name = cmp.Or(name, initial.Database, "app")
-		user = cmp.Or(user, initial.Owner, name)
+		dbName = cmp.Or(dbName, initial.Database, "app")
+		user = cmp.Or(user, initial.Owner, dbName)
 		secret = cmp.Or(initial.Secret.Name, ref.Name+"-app")
 	} else { // Zalando
 		ready = c.Status.PostgresClusterStatus == "Running"
 		host = ref.Name
-		if all := slices.Collect(maps.Keys(c.Spec.Databases)); name == "" && len(all) == 1 {
-			name = all[0]
+		if all := slices.Collect(maps.Keys(c.Spec.Databases)); dbName == "" && len(all) == 1 {
+			dbName = all[0]
 		}
-		user = cmp.Or(user, c.Spec.Databases[name])
+		user = cmp.Or(user, c.Spec.Databases[dbName])
 		// The name of a role can have underscores, the name of a Secret cannot. The operator
 		// replaces them.
 		secret = strings.ReplaceAll(user, "_", "-") + "." + ref.Name + ".credentials.postgresql.acid.zalan.do"
 	}
 	switch {
-	case name == "" || user == "":
+	case dbName == "" || user == "":
 		return databaseFailed(v1alpha1.ReasonAmbiguous,
 			"%s %q does not have exactly one database. Set spec.database.postgresClusterRef.database and user.", ref.Kind, ref.Name)
 	case !ready:
@@ -205,7 +204,7 @@ func (s *server) clusterDatabase(ref v1alpha1.PostgresClusterReference) database
 	}
 	return databaseReady(connection{
 		// Neither operator has certificates that the server can verify.
-		dsn:      dsn(user, ptr.Deref(ref.Host, host+"."+s.Subject.Namespace+".svc"), 5432, name, postgresqlv1alpha1.SSLRequire),
+		dsn:      dsn(user, ptr.Deref(ref.Host, host+"."+s.Subject.Namespace+".svc"), 5432, dbName, postgresqlv1alpha1.SSLRequire),
 		password: cmp.Or(ref.PasswordSecretRef, &commonv1alpha1.LocalSecretKeySelector{Name: secret, Key: keyPassword}),
 	})
 }
@@ -233,7 +232,8 @@ func (s *server) tenantDatabase(name string) database {
 	}
 	tenant, st := found[0], found[0].Status
 	current := st.ObservedGeneration == tenant.Metadata.Generation && tenant.Metadata.DeletionTimestamp == nil
-	if !current || st.GetCondition(xpv2.TypeReady).Status != corev1.ConditionTrue || st.Host == "" || st.SecretRef == nil {
+	ready := current && st.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+	if !ready || st.Host == "" || st.SecretRef == nil {
 		return databaseWaits("Tenant %q is not Ready. See its conditions.", name)
 	}
 

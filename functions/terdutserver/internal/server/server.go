@@ -37,7 +37,6 @@ type server struct {
 	database database
 	// connection of the replicas to their database.
 	connection connection
-	// credential is the state of the Secret with the database password.
 	credential credential
 }
 
@@ -56,13 +55,14 @@ func composeServer(in composite.Input) (*composite.Composition, error) {
 	s.composeRoute()
 	s.composeTeams()
 
-	credentialCurrent := s.credentialCondition()
-	conditions := []composite.Condition{s.database.condition, credentialCurrent, s.serverCondition(), s.bootstrapCondition(), s.teamsCondition()}
-	// Only a pending check or restart delays Ready. If the Secret is missing or unreadable, the
-	// condition reports that, but running replicas still work.
+	credentialCurrent, serverReady, bootstrapped, teamsReady := s.credentialCondition(), s.serverCondition(), s.bootstrapCondition(), s.teamsCondition()
+	// Ready needs these four conditions to be True. The cause is the most urgent one that is not.
+	cause := composite.Cause([]composite.Condition{s.database.condition, serverReady, bootstrapped, teamsReady}, v1alpha1.ReasonConflict)
+	// credentialCurrent delays Ready only while it waits for a check or a restart. A missing or
+	// unreadable Secret does not, because running replicas still work.
 	credentialPending := credentialCurrent.Reason == v1alpha1.ReasonWaiting
-	ready := cause(conditions).Status == corev1.ConditionTrue && !credentialPending
-	out := report(s.Builder, ready, s.status(), conditions...)
+	ready := cause.Status == corev1.ConditionTrue && !credentialPending
+	out := report(s.Builder, ready, cause, s.status(), []composite.Condition{s.database.condition, credentialCurrent, serverReady, bootstrapped, teamsReady})
 	return out, s.Err
 }
 
@@ -110,8 +110,8 @@ func (s *server) endpoint() string {
 	return fmt.Sprintf("http://%s.%s.svc:%d", s.service.Name, s.Subject.Namespace, *s.spec.Networking.ServicePort)
 }
 
-// serverReady reports whether the server answers at its endpoint. The route does not matter.
-func (s *server) serverReady() bool { return s.deployment.Ready() && s.service.Ready() }
+// answers reports whether the server answers at its endpoint. The route does not matter.
+func (s *server) answers() bool { return s.deployment.Ready() && s.service.Ready() }
 
 const (
 	messageRemoving    = "Resources that were removed from the spec are being deleted."
@@ -129,7 +129,7 @@ func (s *server) serverCondition() composite.Condition {
 		return composite.False(ct, v1alpha1.ReasonNotFound, "The server starts when Secret %q with the password of its database exists.", s.credential.secret)
 	case !d.Exists:
 		return composite.Waiting(ct, "The server starts when its database is ready.")
-	case !s.serverReady():
+	case !s.answers():
 		if reason := failureReason(d); reason != "" && d.UpToDate && s.service.UpToDate {
 			return composite.False(ct, reason, "%s failed. See its conditions and its Pods.", d)
 		}
@@ -154,7 +154,7 @@ func (s *server) serverCondition() composite.Condition {
 // composeAccess composes the provider's account on the server, and the ProviderConfig that refers
 // to it.
 func (s *server) composeAccess() {
-	canCreate := s.serverReady() && s.namesFree
+	canCreate := s.answers() && s.namesFree
 	if s.bootstrap.Exists || canCreate {
 		s.bootstrap.ComposeWithHash(map[string]any{"forProvider": oncallv1alpha1.BootstrapParameters{
 			Endpoint: s.endpoint(), AdminUsername: s.spec.Admin.Username, AdminEmail: s.spec.Admin.Email, AdminKeySecretRef: s.spec.Admin.KeySecretRef,
@@ -183,8 +183,10 @@ func (s *server) bootstrapCondition() composite.Condition {
 		return composite.Waiting(ct, messageNoBootstrap)
 	case !s.bootstrap.UpToDate:
 		return composite.Waiting(ct, "%s does not have the desired spec yet.", s.bootstrap)
-	case account.Status != corev1.ConditionTrue || s.config.Ready():
+	case account.Status != corev1.ConditionTrue:
 		return account
+	case s.config.Ready(): // From here on, the account exists, and only the ProviderConfig matters.
+		return composite.Available(ct)
 	case healthKnown && !slices.Contains(transientReasons, healthy.Reason):
 		return composite.Condition{Type: ct, Status: healthy.Status, Reason: string(healthy.Reason), Message: healthy.Message}
 	}
@@ -204,10 +206,13 @@ func (s *server) composeTeams() {
 		team := composite.Get[struct{}, v1alpha1.TerdutTeamStatus](s.Builder, prefixTerdutTeam+entry.Name, v1alpha1.TerdutTeamGroupVersionKind)
 		team.SetNamePrefix(s.Subject.Name + "-" + entry.Name)
 		team.DesiredLabels[labelTeam] = entry.Name
-		// It only needs the ProviderConfig. Its Team then waits for the provider's account.
+		// A new TerdutTeam needs only the ProviderConfig. It waits for the provider's account itself.
 		if team.Exists || s.config.UpToDate {
 			team.ComposeWithHash(v1alpha1.TerdutTeamSpec{ServerRef: oncallv1alpha1.ServerReference{Name: s.config.Name}, TeamSettings: entry.TeamSettings})
-			team.SetReady(team.Conditions.WasTrue(xpv2.TypeReady) && team.Status.ObservedGeneration == team.Metadata.Generation)
+			// A TerdutTeam reports in status.observedGeneration which spec its condition Ready is about.
+			// So check that field, and read the condition with WasTrue, which ignores generations.
+			statusIsCurrent := team.Status.ObservedGeneration == team.Metadata.Generation
+			team.SetReady(statusIsCurrent && team.Conditions.WasTrue(xpv2.TypeReady))
 		}
 		s.teams = append(s.teams, team)
 	}
@@ -219,7 +224,7 @@ func (s *server) teamsCondition() composite.Condition {
 	const ct = v1alpha1.TypeTeamsReady
 	ready := s.bootstrap.Ready() && s.config.UpToDate
 	for _, team := range s.teams {
-		if c := findFailure(ct, team, v1alpha1.TypeTeamReady); c != nil { // Crossplane sets Ready without a cause.
+		if c := findFailure(ct, team, v1alpha1.TypeTeamReady); c != nil { // Unlike Ready, TeamReady has the cause.
 			return *c
 		}
 		ready = ready && team.Ready()

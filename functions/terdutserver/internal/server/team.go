@@ -16,8 +16,8 @@ import (
 	"github.com/ryuvia/provider-terdut/functions/internal/names"
 )
 
-// labelTeam has the name of the team in the spec, so that users can select its Team: the Team
-// itself has a generated name.
+// labelTeam lets users select a Team, whose own name is generated. It has the name of the entry in
+// spec.teams of a TerdutServer or, for a TerdutTeam that a user has created, the name of that.
 const labelTeam = "terdut.ryuvia.com/team"
 
 // Prefixes of composition resource names. They continue with the name of the TerdutTeam, and then
@@ -72,7 +72,7 @@ func composeTerdutTeam(in composite.Input) (*composite.Composition, error) {
 	}
 
 	condition := t.condition()
-	out := report(b, condition.Status == corev1.ConditionTrue, status, condition)
+	out := report(b, condition.Status == corev1.ConditionTrue, condition, status, []composite.Condition{condition})
 	out.InProgress = condition.Reason == v1alpha1.ReasonWaiting
 	return out, b.Err
 }
