@@ -32,6 +32,7 @@ import (
 
 // This file has the probe, which checks the server of a provider config each minute and writes the
 // config's status. A metric of that status and the condition reasons of errors follow at the end.
+// The registry is the table on the server that records the owner of each database and role.
 
 // SetupConfigs starts the controllers of both kinds of provider config.
 func SetupConfigs(mgr ctrl.Manager, o setup.Options) error {
@@ -76,32 +77,33 @@ func (p *prober) probe(ctx context.Context, pc resource.ProviderConfig) (healthy
 	}
 	s := &status.Server
 	s.ServerVersion, s.ServerIdentity, s.TLS, s.MissingPrivileges = result.VersionString(), result.Identity, result.TLSVersion, result.Missing
-	reason, message := healthOf(result)
 	registryErr := syncRegistry(ctx, instance, cfg)
-	if registryErr != nil && reason == v1alpha1.ReasonProbed {
-		reason, message = ReasonOf(registryErr), registryErr.Error()
-	}
+	reason, message := healthOf(result, registryErr)
 	p.readRetainedAndWarnings(ctx, instance, s, errors.Is(registryErr, postgresql.ErrRestoredCopy))
-	if reason == v1alpha1.ReasonProbed { // Never in a restored copy of the cluster, whose Tenants can be outdated.
+	if reason == v1alpha1.ReasonProbed { // This excludes a restored copy of the cluster, whose Tenants can be outdated.
 		p.disableUnlisted(ctx, instance, pc)
 	}
 	return setup.SetProbeResult(pc, reason, message)
 }
 
-// healthOf returns ReasonProbed if the provider can use the server, or else the next step.
-func healthOf(r *postgresql.ProbeResult) (xpv2.ConditionReason, string) {
+// healthOf returns ReasonProbed if the provider can use the server, or else the first problem.
+func healthOf(r *postgresql.ProbeResult, registryErr error) (xpv2.ConditionReason, string) {
 	switch {
 	case len(r.Missing) > 0:
 		return v1alpha1.ReasonInsufficientPrivilege, "grant the management role: " + strings.Join(r.Missing, ", ")
 	case r.ReadOnly:
 		return v1alpha1.ReasonReadOnly, "the server does not accept writes: set spec.host to the primary, or reset default_transaction_read_only"
+	case registryErr != nil:
+		return ReasonOf(registryErr), registryErr.Error()
 	}
 	return v1alpha1.ReasonProbed, ""
 }
 
-// syncRegistry advances the heartbeat, a timestamp in the status and on the server, and fails if that shows
-// this cluster to be a restored copy. Then it handles an upgrade or a restore of the server, which gives
-// databases and roles new identities: it accepts a change that spec.adoptions names, and reports any other.
+// syncRegistry detects restores, in two steps:
+//  1. It advances the heartbeat, a timestamp in both the status and the registry. That fails if the two
+//     show that this Kubernetes cluster is a restored copy of one that still uses the server.
+//  2. It handles a "change": an upgrade or a restore of the server has given databases and roles new
+//     identities. It accepts a change that spec.adoptions names, and reports any other in the status.
 func syncRegistry(ctx context.Context, i *postgresql.Instance, c *connect.PostgresConfig) error {
 	h, err := i.Beat(ctx, c.Heartbeat)
 	if err != nil {
@@ -135,10 +137,10 @@ func ChangeAccepted(u event.UpdateEvent) bool {
 // readRetainedAndWarnings updates two fields that do not affect the health. A field keeps its last value
 // if its read fails.
 func (p *prober) readRetainedAndWarnings(ctx context.Context, i *postgresql.Instance, s *v1alpha1.ServerObservation, restoredCopy bool) {
-	// A database without a PGDatabase counts as retained, unless this provider may not see all of them.
+	// A database is retained if the registry marks it so, or if its PGDatabase no longer exists.
 	existing := p.existingUIDs
 	if p.SomeNamespaces || restoredCopy {
-		existing = nil // Only the databases that the registry marks as retained count.
+		existing = nil // This provider may not see all PGDatabases, so only the mark counts.
 	}
 	if retained, err := i.CountRetained(ctx, p.ControlPlane, existing); err == nil {
 		s.RetainedDatabases = retained

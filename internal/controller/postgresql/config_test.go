@@ -70,7 +70,7 @@ func TestHealthOf(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, message := healthOf(&tc.result)
+			got, message := healthOf(&tc.result, nil)
 			if got != tc.want || (message == "") != (got == v1alpha1.ReasonProbed) {
 				t.Errorf("healthOf(...): want %s, got %s with message %q", tc.want, got, message)
 			}

@@ -39,7 +39,7 @@ type LoginChecker struct {
 func (c LoginChecker) DisableUnlisted(
 	ctx context.Context, i *postgresql.Instance, selects func(*v1alpha1.PGDatabase) bool,
 ) (found []v1alpha1.UnlistedLogin, err error) {
-	// The registry is read first, because a login is in its Tenant before it has a role.
+	// Read the registry before Kubernetes. Otherwise a login that is added between the two reads would look unlisted.
 	logins, err := i.Logins(ctx, c.ControlPlane)
 	if err != nil || len(logins) == 0 {
 		return nil, err
@@ -79,8 +79,9 @@ func (c LoginChecker) hasPGLogin(ctx context.Context, login postgresql.Registere
 	return false
 }
 
-// isOrphan reports whether the composite of a PGLogin no longer has it in resourceRefs, so that Crossplane cannot
-// remove it. Each reconcile fails then, so only a failing PGLogin needs a request. A failed request proves nothing.
+// isOrphan reports whether a PGLogin is missing in the resourceRefs of its composite, so that Crossplane
+// will never delete it. Each reconcile of an orphan fails, so only a failing PGLogin is worth a request.
+// If that request fails, the PGLogin does not count as an orphan.
 func (c LoginChecker) isOrphan(ctx context.Context, l *v1alpha1.PGLogin) bool {
 	if !isActive(l) || l.GetCondition(xpv2.TypeSynced).Reason != xpv2.ReasonReconcileError {
 		return false

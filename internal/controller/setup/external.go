@@ -100,9 +100,8 @@ func OnlyObserves(mg resource.Managed) bool {
 }
 
 // connector wraps the connector of a kind. It and its external client report errors in the Ready
-// condition. They also set two flags in the context of the reconcile, progress.created and
-// progress.deleted. After either, the status writer skips its update. After deleted, withProgress
-// requeues at once.
+// condition. They also record a create or a delete in the context (see progressOf). The next reconcile
+// follows at once then, so this one skips its status update, which saves a write.
 type connector[T Object] struct {
 	managed.TypedExternalConnector[T]
 

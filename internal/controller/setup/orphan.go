@@ -53,8 +53,7 @@ func (r *orphaner) givesUpDeletion(ctx context.Context, mg Object, err error) bo
 	return true
 }
 
-// ReportOrphaned records in the log, in a metric and in an event that an external resource is not
-// deleted.
+// ReportOrphaned records in the log, in a metric and in an event that an external resource stays.
 func ReportOrphaned(mg Object, kind string, r event.Recorder, l logging.Logger, cause error) {
 	const message = "finalizer removed without deleting the external resource"
 	l.Info(message, "namespace", mg.GetNamespace(), "name", mg.GetName(), "external-name", meta.GetExternalName(mg), "cause", cause.Error())
@@ -80,25 +79,24 @@ type OutageTracker struct {
 	outages map[string]outage
 }
 
-// outage has the times of the first and of the last failure.
-type outage struct{ first, last time.Time }
+type outage struct{ firstFailure, lastFailure time.Time }
 
 // GracePeriodExpired records a failure and reports whether the outage exceeds the grace period.
 func (p *OutageTracker) GracePeriodExpired(server string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	maps.DeleteFunc(p.outages, func(_ string, o outage) bool { return now.Sub(o.last) > outageTTL })
+	maps.DeleteFunc(p.outages, func(_ string, o outage) bool { return now.Sub(o.lastFailure) > outageTTL })
 	o, ok := p.outages[server]
 	if !ok {
-		o.first = now
+		o.firstFailure = now
 	}
-	o.last = now
+	o.lastFailure = now
 	if p.outages == nil {
 		p.outages = map[string]outage{}
 	}
 	p.outages[server] = o
-	return now.Sub(o.first) >= cmp.Or(p.GracePeriod, gracePeriod)
+	return now.Sub(o.firstFailure) >= cmp.Or(p.GracePeriod, gracePeriod)
 }
 
 // Reset records that a server is reachable.

@@ -89,7 +89,7 @@ func TestOutageTracker(t *testing.T) {
 	}
 	ago := func(server string, first, last time.Duration) {
 		now := time.Now()
-		p.outages[server] = outage{first: now.Add(-first), last: now.Add(-last)}
+		p.outages[server] = outage{firstFailure: now.Add(-first), lastFailure: now.Add(-last)}
 	}
 	ago("one", gracePeriod+time.Second, time.Second)
 	if !p.GracePeriodExpired("one") {

@@ -51,8 +51,7 @@ type ConfigGroup struct {
 	Version func(context.Context, resource.ProviderConfig) (string, error)
 	// Watch, when set, enqueues ProviderConfigs for such changes.
 	Watch func(*builder.Builder)
-	// Probe checks the server, sets the status of the config and reports whether the config is
-	// healthy.
+	// Probe checks the server, sets the status of the config, and reports whether it is healthy.
 	Probe func(context.Context, resource.ProviderConfig) bool
 	// Interval between the probes of a healthy server, five minutes by default.
 	Interval time.Duration
@@ -219,7 +218,6 @@ func PatchConfigFinalizer(ctx context.Context, kube client.Writer, pc client.Obj
 	return errors.Wrap(kube.Patch(ctx, pc, patch), "cannot patch provider config")
 }
 
-// configsOfSecret returns the configs that refer to a Secret.
 func (r *configReconciler) configsOfSecret(ctx context.Context, secret client.Object) []reconcile.Request {
 	l := r.newList(r.gvk)
 	if err := r.kube.List(ctx, l); err != nil {
@@ -250,7 +248,6 @@ func (r *configReconciler) users(ctx context.Context, pc resource.ProviderConfig
 	return users, nil
 }
 
-// maxNamedUsers is how many users of a config a condition names.
 const maxNamedUsers = 3
 
 // inUseMessage returns a message with the number of users and the names of the first ones.

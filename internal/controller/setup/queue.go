@@ -58,9 +58,9 @@ func (q *fairQueue) Done(r reconcile.Request) {
 	q.TypedRateLimitingInterface.Done(r)
 }
 
-// AddRateLimited puts the first retry ahead of the other requests of its namespace. The managed
-// reconciler requeues an object after Create, to observe it. Without a wait in between, the object's
-// updates come close together, and Crossplane reconciles its composite resource once for all of them.
+// AddRateLimited puts the first retry ahead of the other requests of its namespace. After Create, the
+// managed reconciler uses such a retry to observe the object. If it runs at once, the writes of both
+// reconciles come close together, and Crossplane reconciles the composite resource once for all of them.
 func (q *fairQueue) AddRateLimited(r reconcile.Request) {
 	q.roundRobin.mu.Lock()
 	q.roundRobin.firstRetry[r] = q.NumRequeues(r) == 0
@@ -88,7 +88,6 @@ type roundRobin struct {
 // Touch implements workqueue.Queue. A request that is added again keeps its place.
 func (t *roundRobin) Touch(reconcile.Request) {}
 
-// Push implements workqueue.Queue.
 func (t *roundRobin) Push(r reconcile.Request) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

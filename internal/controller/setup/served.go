@@ -16,8 +16,7 @@ const (
 	servedTimeout = 30 * time.Second
 	servedPoll    = 200 * time.Millisecond
 
-	// missingLogDelay is how long the provider waits for a kind before it logs that the kind is
-	// missing.
+	// missingLogDelay is how long the provider waits before it logs that a kind is missing.
 	missingLogDelay = 30 * time.Second
 )
 

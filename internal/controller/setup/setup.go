@@ -37,14 +37,12 @@ type Options struct {
 	ControlPlane string
 	// SomeNamespaces is true if the cache has only the objects of some namespaces.
 	SomeNamespaces bool
-	// VerifyInterval is how often the login and the extensions of an unchanged database are
-	// verified.
+	// VerifyInterval is how often the login and extensions of an unchanged database are verified.
 	VerifyInterval time.Duration
 	// Timeout of one reconcile.
 	Timeout time.Duration
-	// Secrets reads Secrets.
-	Secrets *connect.Secrets
-	// Postgres and OpenBao are shared by all controllers.
+	// Secrets, Postgres and OpenBao are shared by all controllers.
+	Secrets  *connect.Secrets
 	Postgres *connect.Postgres
 	OpenBao  *connect.OpenBao
 	// Terdut shares connections to on-call servers. Credentials stores their API keys in the
@@ -121,8 +119,7 @@ func (k Kind[T]) options(mgr ctrl.Manager, o Options) []managed.ReconcilerOption
 		}),
 		// Disable the default initializer: each kind sets its own external name.
 		managed.WithInitializers(),
-		// Observe recognises the result of an interrupted create, so it need not be resolved by
-		// hand.
+		// Observe recognises the result of an interrupted create, so no user has to resolve it.
 		managed.WithDeterministicExternalName(true),
 		// The external systems are consistent: the next Observe finds what Create made.
 		managed.WithCreationGracePeriod(0),

@@ -49,7 +49,8 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
 	if row := f.Server.DatabaseRow; row != nil && row.Owner != f.Reservation.Owner {
-		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "the database is being adopted")) // So that disableUnlistedBeforeReady runs.
+		// The new Tenant may list fewer logins. Observe disables the others only when Ready changes to True.
+		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "the database is being adopted"))
 	}
 	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
 		return e.failStep(mg, v1alpha1.TypePreflightPassed, err)
@@ -60,13 +61,13 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	if err := e.instance.EnsureDatabase(ctx, f.Reservation, databaseSpec(mg, f, e.Config)); err != nil {
 		return e.failStep(mg, v1alpha1.TypeDatabaseReady, err)
 	}
-	// Options come before logIn, which checks the search path. Their error comes after it, because an
-	// invalid option must not prevent a new password.
+	// The options (settings and connect roles) are set before the login, which checks the search path.
+	// Their error is returned after the login, because an invalid option must not prevent a new password.
 	var optionsErr error
 	if options := optionsOf(mg, f, e.Config); options != nil {
 		optionsErr = e.instance.EnsureOptions(ctx, f.Reservation, *options)
 	}
-	content, err := e.logIn(ctx, mg, f)
+	content, err := e.applyPasswordAndContent(ctx, mg, f)
 	if err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
@@ -77,12 +78,12 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	if e.extensionError, err = e.reportExtensions(mg, f, content.Extensions); err != nil {
 		return e.failStep(mg, v1alpha1.TypeExtensionsReady, err)
 	}
-	// The status must have the OID, because it shows later that the database existed.
+	// Read the OID of the database for the status. If the database is ever lost, the OID shows that it existed.
 	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil {
 		return e.fail(mg, err)
 	}
 	e.reportServer(mg, f.Server)
-	if f.Credential.Issued() && isCreated(f.Server) { // logIn has verified everything, so Observe need not log in again.
+	if f.Credential.Issued() && isCreated(f.Server) { // The steps above have verified everything, so Observe need not log in again.
 		v := &role.Verification{Unavailable: e.extensionError}
 		for _, x := range content.Extensions {
 			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})
@@ -117,9 +118,9 @@ func (e *external) applyOwnerRole(ctx context.Context, mg *v1alpha1.PGDatabase, 
 	return e.instance.EnsureRole(ctx, f.Reservation, spec)
 }
 
-// logIn proves the password and applies schemas and extensions in the same session, because a new
-// connection is expensive for the server.
-func (e *external) logIn(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (content postgresql.ContentResult, err error) {
+// applyPasswordAndContent logs in to prove the password. It applies the schemas and extensions in the
+// same session, because a new connection is expensive for the server.
+func (e *external) applyPasswordAndContent(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (content postgresql.ContentResult, err error) {
 	err = e.ApplyCredential(ctx, mg, &f.Facts, func(r postgresql.Reservation, password string) (err error) {
 		content, err = e.instance.EnsureContent(ctx, r, password, contentSpec(mg))
 		return err
@@ -130,8 +131,8 @@ func (e *external) logIn(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	return content, err
 }
 
-// reportExtensions sets ExtensionsReady, unless it returns err. An extension that the server does not
-// have is no failure of the update, and is returned as unavailable.
+// reportExtensions sets ExtensionsReady, or returns err if the update has failed. An extension that the
+// server does not offer does not fail the update: its error is returned as unavailable.
 func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) (unavailable, err error) {
 	if !f.Credential.Issued() && len(extensionSpecs(mg)) > 0 {
 		return nil, f.Credential.Missing

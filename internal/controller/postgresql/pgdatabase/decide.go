@@ -26,7 +26,8 @@ import (
 // This file has three parts, all without side effects: the plan, the preflight checks that can block
 // it, and the conversion of the spec for the PostgreSQL client.
 
-// decide compares the facts with the spec. The first case that matches applies.
+// decide compares the facts with the spec. Observe can call it twice. The first call has no f.Verification,
+// and may return a plan that only requests one. Observe then logs in, and the second call has the result.
 func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
 	switch err := preflightError(mg, f, cfg); {
 	case err != nil:
@@ -50,13 +51,19 @@ func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *rol
 	return p
 }
 
-// decideForCreated returns the plan for a database that exists. A plan with Verify is not final: Observe
-// logs in, and calls decide again with f.Verification.
+// decideForCreated returns the plan for a database that exists.
 func decideForCreated(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
 	p := role.Decide(mg, &f.Facts, drift(mg, f, cfg))
-	// Settings follow the verification, so that an invalid one does not stop a rotation.
-	if !p.Verify && f.options != nil && len(f.options.Drift.Settings) > 0 {
+	if p.Verify { // The second call decides.
+		return p
+	}
+	// The function drift omits settings, because any drift prevents the verification, which a rotation
+	// needs. An invalid setting differs until a user corrects it, so it would stop rotations.
+	if f.options != nil && len(f.options.Drift.Settings) > 0 {
 		p.UpToDate, p.Diff = false, append(p.Diff, "settings")
+	}
+	if p.UpToDate { // Otherwise Update runs next, and sets DatabaseReady.
+		p.Conditions = append(p.Conditions, role.Passed(v1alpha1.TypeDatabaseReady))
 	}
 	addVerification(p, mg, f.Verification)
 	p.AddReady(requiredSteps(mg)...)
@@ -83,13 +90,10 @@ func drift(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) (d []
 	return append(d, f.CredentialDrift(mg)...)
 }
 
-// addVerification adds the conditions of the database and its extensions.
+// addVerification adds the conditions ExtensionsReady and VerificationDelayed.
 func addVerification(p *role.Plan, mg *v1alpha1.PGDatabase, v *role.Verification) {
 	if v == nil || v.PasswordRejected {
 		return
-	}
-	if p.UpToDate {
-		p.Conditions = append(p.Conditions, role.Passed(v1alpha1.TypeDatabaseReady))
 	}
 	switch {
 	case v.Unavailable != nil:
@@ -147,8 +151,11 @@ func blockedPlan(mg *v1alpha1.PGDatabase, err error) *role.Plan {
 // preflightError returns the first error that blocks the database. The limits of the provider config
 // (namespaceDenied and quotaExceeded) are only in the facts of a new database, not of an adopted one.
 func preflightError(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) error {
-	if f.Blocked != nil || setup.OnlyObserves(mg) {
+	if f.Blocked != nil {
 		return f.Blocked
+	}
+	if setup.OnlyObserves(mg) {
+		return nil
 	}
 	if err := cmp.Or(checkLost(mg, f), role.CheckConnectionLimit(mg, f.Server.Role, cfg), checkNames(mg, f, cfg)); err != nil {
 		return err
@@ -157,8 +164,11 @@ func preflightError(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConf
 		return role.Errorf(v1alpha1.ReasonRefNotPermitted, "%s does not allow new databases in namespace %q: use another one, "+
 			"or ask an administrator to add the namespace to spec.allowedNamespaces", role.ConfigName(cfg), mg.GetNamespace())
 	}
-	if err := cmp.Or(f.quotaExceeded, f.secretConflict, f.invalidOption); err != nil || isCreated(f.Server) {
-		return err // The remaining checks only block the creation.
+	if err := cmp.Or(f.quotaExceeded, f.secretConflict, f.invalidOption); err != nil {
+		return err
+	}
+	if isCreated(f.Server) {
+		return nil // The remaining checks only block the creation.
 	}
 	if f.templateSessions > 0 {
 		return postgresql.InUseError(templateOf(mg, cfg), f.templateSessions)
@@ -201,17 +211,18 @@ func checkNames(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) 
 	if err := cmp.Or(check(postgresql.KindDatabase, r.Database), check(postgresql.KindRole, r.Role)); err != nil {
 		return err
 	}
-	// The second login is the role that alternates with the owner role in rotations. Its name is checked
-	// for each new spec, and again when the first rotation creates it.
-	secondIsFree := f.Server.Second != nil && f.Server.Second.WouldCreate(postgresql.KindRole, r)
-	mustCheckSecond := secondIsFree && (!role.IsTrueForSpec(mg, v1alpha1.TypePreflightPassed) || f.Credential.Login == r.Second)
-	if mustCheckSecond && r.Second != dbname.SecondLogin(r.Role) {
+	// The second login is the role that alternates with the owner role in rotations.
+	if f.Server.Second == nil || !f.Server.Second.WouldCreate(postgresql.KindRole, r) {
+		return nil // Its name only matters before the role is created.
+	}
+	specIsNew := !role.IsTrueForSpec(mg, v1alpha1.TypePreflightPassed) // The user learns of a wrong name at once.
+	rotatesToSecond := f.Credential.Login == r.Second                  // The next update would create the role.
+	if (specIsNew || rotatesToSecond) && r.Second != dbname.SecondLogin(r.Role) {
 		return role.Errorf(v1alpha1.ReasonNameNotPermitted, "the second login %q must have the name %q", r.Second, dbname.SecondLogin(r.Role))
 	}
 	return nil
 }
 
-// checkAvailable returns an error if the server does not offer the extension or its version.
 func checkAvailable(s postgresql.ExtensionSpec, available map[string]postgresql.AvailableExtension) error {
 	switch x, ok := available[s.Name]; {
 	case !ok:

@@ -52,8 +52,10 @@ func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *
 }
 
 // protectOldPassword removes a credential from f that would replace the old password. It returns the next
-// status.atProvider.import, which tells the composite which first credential to issue, or nil if the owner
-// role has a safe one. If import.passwordFrom is wrong, it sets f.Blocked and keeps the status.
+// status.atProvider.import, which tells the composite which first credential to issue:
+//   - none (nil), if the owner role already has a safe credential;
+//   - a new password for the second login, if there is no import.passwordFrom;
+//   - the password in import.passwordFrom for the owner role, if it works. If not, f.Blocked is set.
 func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (*v1alpha1.ImportObservation, error) {
 	options, owner := ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{}), e.Names.Role
 	logIn := func(password string) error {
@@ -64,8 +66,11 @@ func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDataba
 		if err == nil && !options.RevokeOldPassword {
 			err = logIn(password)
 		}
+		if err == nil {
+			return nil, nil // The credential is safe.
+		}
 		if wouldReplace := errors.Is(err, postgresql.ErrPasswordRejected); !wouldReplace {
-			return nil, err // Without an error, the credential is safe to use.
+			return nil, err
 		}
 		f.Credential = &role.Credential{Missing: role.Errorf(v1alpha1.ReasonCredentialNotReady,
 			"imported role %q keeps its old password: provide that password, or one for a second login, or set import.revokeOldPassword", owner)}

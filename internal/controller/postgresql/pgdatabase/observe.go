@@ -41,7 +41,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 		func() *role.Plan { return decide(mg, f, e.Config) },
 		func(v *role.Verification) error { return e.verify(ctx, mg, f, v) })
 	if err != nil {
-		if verifyFailed := plan.Verify; verifyFailed { // The plan from before the verification has PreflightPassed.
+		if verifyFailed := plan.Verify; verifyFailed { // Still report that the preflight checks have passed.
 			e.reportPlan(mg, f, plan)
 		}
 		return e.observeError(mg, err)
@@ -66,8 +66,9 @@ func (e *external) disableUnlistedBeforeReady(ctx context.Context, mg *v1alpha1.
 	}
 }
 
-// observeError returns the result of an Observe that has failed. It hides the error if a leak or the end
-// of an overlap needs an update first, and if the server of a Ready database is only busy.
+// observeError returns the result of an Observe that has failed. It hides the error in two cases:
+//   - A leaked or previous login must end now, and the runtime does not call Update after an error.
+//   - The database is Ready, and its server is only busy.
 func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.ExternalObservation, error) {
 	if e.facts.MustEndAccess(mg) {
 		e.facts.specBlocked = true
@@ -100,7 +101,7 @@ type facts struct {
 	options *postgresql.OptionFacts
 	// secretConflict is set if the login check names the Secret of another composite.
 	secretConflict error
-	// specBlocked tells Update not to apply the spec, because a read has failed, or decide has blocked the plan for Facts.Blocked or another reason.
+	// specBlocked tells Update to only end access, and not to apply the spec. Observe sets it after a failed read or a blocked plan.
 	specBlocked bool
 
 	// The other facts are only read before the creation.
@@ -111,16 +112,17 @@ type facts struct {
 	available        map[string]postgresql.AvailableExtension
 }
 
-// gather fills in the facts. It stops at an error, and when f.Blocked is set, for example because the
-// database has another owner. The facts are incomplete then.
+// gather fills in the facts. It stops early at a failed read, which it returns, and at a problem that a
+// user must fix, such as another owner of the database. That goes into f.Blocked, and gather returns nil.
 func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (err error) {
-	f.Blocked, err = e.resolveName(ctx, mg)
-	if err != nil || f.Blocked != nil {
+	if f.Blocked, err = e.resolveName(ctx, mg); err != nil || f.Blocked != nil {
 		return err
 	}
-	f.Server, err = e.instance.Observe(ctx, e.Names)
-	if err != nil || setup.OnlyObserves(mg) {
+	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil {
 		return err
+	}
+	if setup.OnlyObserves(mg) {
+		return nil
 	}
 	if f.Reservation, err = e.Reservation(ctx, mg, f.Server); err != nil {
 		return err
@@ -200,14 +202,15 @@ func (e *external) gatherTemplate(ctx context.Context, mg *v1alpha1.PGDatabase, 
 // renamed says so. err is a failed request.
 func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (renamed, err error) {
 	e.Names = role.NamesOf(mg)
-	if mg.Spec.ForProvider.Database == nil && !setup.OnlyObserves(mg) {
+	if usesExternalName := mg.Spec.ForProvider.Database == nil; usesExternalName && !setup.OnlyObserves(mg) {
 		registered, err := e.instance.DatabasesOf(ctx, e.ControlPlane, string(mg.GetUID()))
 		if err != nil {
 			return nil, err
 		}
 		if len(registered) > 0 && !slices.Contains(registered, e.Names.Database) {
 			e.Names.Database = registered[0]
-			name := meta.GetExternalName(mg) // Without one, and during a deletion, the only recorded database is used.
+			// If the external name is only missing, or the object is deleted, continue with the recorded database, unless there are several.
+			name := meta.GetExternalName(mg)
 			if renamedByUser := name != "" && !meta.WasDeleted(mg); renamedByUser || len(registered) > 1 {
 				return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
 					"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
@@ -244,7 +247,8 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 	}
 	available, err := e.instance.AvailableExtensions(ctx, differ)
 	for _, s := range differ {
-		// An extension that no update can fix is not drift. v.Unavailable gets the first such error.
+		// An extension is not drift if no update can fix it: the Update of this reconcile has failed to
+		// (e.extensionError), or the server does not offer it. v.Unavailable gets the first such error.
 		if why := cmp.Or(e.extensionError, checkAvailable(s, available)); why != nil {
 			v.Unavailable = cmp.Or(v.Unavailable, why)
 		} else {

@@ -36,10 +36,12 @@ func (e *external) Update(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 			return managed.ExternalUpdate{}, fail(mg, err)
 		}
 		e.warnOfGrants(ctx, f)
-		if o, err := e.Observe(ctx, mg); err != nil || o.ResourceUpToDate {
+		switch o, err := e.Observe(ctx, mg); {
+		case err != nil:
 			return managed.ExternalUpdate{}, err
-		}
-		if e.revocation != nil {
+		case o.ResourceUpToDate:
+			return managed.ExternalUpdate{}, nil
+		case e.revocation != nil: // This Observe has found access again.
 			return managed.ExternalUpdate{}, fail(mg, role.Errorf(v1alpha1.ReasonInUse, "role %q has regained its access", e.Names.Role))
 		}
 	}
@@ -57,11 +59,11 @@ func (e *external) act(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Facts)
 			return err
 		}
 	}
-	err := e.EndAccess(ctx, mg, f)
-	if f.Blocked != nil || (!f.Credential.Issued() && !demoted(mg, f.Server)) {
-		return err
+	accessErr := e.EndAccess(ctx, mg, f)
+	if canApply := f.Blocked == nil && (f.Credential.Issued() || demoted(mg, f.Server)); !canApply {
+		return accessErr
 	}
-	return errors.Join(err, e.apply(ctx, mg, f))
+	return errors.Join(accessErr, e.apply(ctx, mg, f))
 }
 
 // apply creates or changes the roles and their privileges. The client checks the owner of each role,
@@ -82,17 +84,17 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fact
 	if spec.Password, err = f.InitialPassword(ctx, e.Names.Role); err != nil {
 		return err
 	}
-	// ErrLoginAtLimit means that the role is applied, but the grants wait for a free connection of the owner.
-	// The password is still proven then, unless the role must lose privileges.
-	err = e.instance.EnsureLogin(ctx, f.Reservation, spec, databaseOwner)
-	roleApplied := err == nil || (errors.Is(err, postgresql.ErrLoginAtLimit) && !demoted(mg, f.Server))
-	if !roleApplied || !f.Credential.Issued() {
-		return err
+	// ErrLoginAtLimit means that the role is applied, but the grants wait for a free connection of the owner role.
+	// That must not delay a new password, unless the role must lose privileges first.
+	ensureErr := e.instance.EnsureLogin(ctx, f.Reservation, spec, databaseOwner)
+	grantsCanWait := errors.Is(ensureErr, postgresql.ErrLoginAtLimit) && !demoted(mg, f.Server)
+	if failed := ensureErr != nil && !grantsCanWait; failed || !f.Credential.Issued() {
+		return ensureErr
 	}
 	credentialErr := e.ApplyCredential(ctx, mg, f, func(r postgresql.Reservation, password string) error {
 		return e.instance.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database)
 	})
-	return cmp.Or(err, credentialErr)
+	return cmp.Or(ensureErr, credentialErr)
 }
 
 // ownerCredential returns the current credential of the PGDatabase.
@@ -116,23 +118,19 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	waitsForDatabase := db != nil && droppedWith(mg, db)
 	err = e.RevokeRoles(ctx, *r)
 	if err == nil && db != nil && !waitsForDatabase {
-		if mg.Spec.ForProvider.Access == v1alpha1.AccessOwner {
-			_ = e.secureOwnerRole(ctx) // This must not block a deletion. The PGDatabase also verifies its password.
-		}
-		var owner postgresql.Credential // Only a session of the owner role can revoke the privileges.
-		if owner, err = e.ownerCredential(ctx); err == nil {
-			err = e.instance.RevokePrivileges(ctx, *r, owner)
-		}
+		err = e.revokePrivileges(ctx, mg, *r)
 	}
+	databaseMissing := errors.Is(err, postgresql.ErrNotFound)
 	ownerLoginFailed := errors.Is(err, postgresql.ErrLoginRejected) || group.ReasonOf(err) == v1alpha1.ReasonCredentialNotReady
 	ownerWasReady := db != nil && role.IsTrue(db, xpv2.TypeSynced) && role.IsTrue(db, v1alpha1.TypeRoleReady)
-	switch { // Cases that only set a condition keep the role, so the runtime calls Delete again.
+	switch { // The first match applies. If it only sets a condition, the role stays, and the runtime calls Delete again.
 	case errors.Is(err, postgresql.ErrRestoredCopy):
 		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
-	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg): // The spec of its composite no longer lists the login.
-		// Another role has this name now. Users cannot choose Retain for such a login, so the provider does.
+	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg):
+		// Another role has this name now, and must not be dropped. The login is no longer in the spec of its
+		// composite, so users cannot set the policy Retain for it. The provider retains it for them.
 		return managed.ExternalDelete{}, fail(mg, e.instance.RetainRole(ctx, *r))
-	case err != nil && !ownerLoginFailed && !errors.Is(err, postgresql.ErrNotFound):
+	case err != nil && !ownerLoginFailed && !databaseMissing:
 		return managed.ExternalDelete{}, fail(mg, err)
 	case ownerLoginFailed && ownerWasReady: // This is temporary: a rotation is not complete, or OpenBao does not answer.
 		message := fmt.Sprintf("waiting for the new password of the owner of PGDatabase %q", db.GetName())
@@ -145,13 +143,26 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.Ex
 	return managed.ExternalDelete{}, nil
 }
 
-// droppedWith reports whether the database of a login that is being deleted is dropped, too. A composite
-// that is deleted can delete its PGDatabase after the login and the credential of the owner.
+// revokePrivileges logs in as the owner role, the only one that can revoke the privileges of the login.
+func (e *external) revokePrivileges(ctx context.Context, mg *v1alpha1.PGLogin, r postgresql.Reservation) error {
+	if mg.Spec.ForProvider.Access == v1alpha1.AccessOwner {
+		_ = e.secureOwnerRole(ctx) // This must not block a deletion. The PGDatabase also verifies its password.
+	}
+	owner, err := e.ownerCredential(ctx)
+	if err != nil {
+		return err
+	}
+	return e.instance.RevokePrivileges(ctx, r, owner)
+}
+
+// droppedWith reports whether the database of a login that is being deleted is dropped, too. If their
+// composite is deleted, the deletion of the PGDatabase may not have begun yet.
 func droppedWith(mg *v1alpha1.PGLogin, db *v1alpha1.PGDatabase) bool {
-	loginOwner, dbOwner := metav1.GetControllerOf(mg), metav1.GetControllerOf(db)
-	sameComposite := loginOwner != nil && dbOwner != nil && loginOwner.UID == dbOwner.UID
-	together := sameComposite && mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] == ""
-	return db.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete && (meta.WasDeleted(db) || together)
+	ofLogin, ofDatabase := metav1.GetControllerOf(mg), metav1.GetControllerOf(db)
+	sameComposite := ofLogin != nil && ofDatabase != nil && ofLogin.UID == ofDatabase.UID
+	// A composite that only removes the login sets this annotation first.
+	compositeDeleted := sameComposite && mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] == ""
+	return db.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete && (meta.WasDeleted(db) || compositeDeleted)
 }
 
 // fail adds the reason to an error, and sets it as the reason of RoleReady.

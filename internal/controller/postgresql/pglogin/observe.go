@@ -93,7 +93,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fac
 			return err
 		}
 	}
-	// This fails for an orphan, which is missing in its composite's resourceRefs. It must not be enabled again.
+	// Fail if the composite no longer has this object in its resourceRefs, so that Update cannot enable its role again.
 	if _, err := owner.Composite(ctx, e.Live, mg, v1alpha1.PGLoginGroupVersionKind); err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (e *external) checkDatabase(mg *v1alpha1.PGLogin, f *postgresql.Facts) erro
 	if !sameDatabase || f.Database.Owner != role.NamesOf(e.database).Role {
 		return role.Errorf(v1alpha1.ReasonDatabaseNotReady, "PGDatabase %q does not exist, or its database is not ready", name)
 	}
-	// The registry would allow a role of the PGDatabase, if both objects have the same composite as their owner.
+	// The login must not take a role of the PGDatabase. The registry does not prevent that if one composite owns both objects.
 	for _, own := range e.Names.Roles() {
 		if slices.Contains(role.NamesOf(e.database).Roles(), own) {
 			return role.Errorf(v1alpha1.ReasonConflict, "role %q belongs to PGDatabase %q: choose another name", own, name)
@@ -132,7 +132,7 @@ func decide(mg *v1alpha1.PGLogin, f *role.Facts) *role.Plan {
 	switch {
 	case f.Blocked != nil:
 		return role.Blocked(v1alpha1.TypeRoleReady, f.Blocked)
-	case demoted(mg, f.Server): // A demotion must not wait for a password, or for a verification that the role can block.
+	case demoted(mg, f.Server): // The role must lose privileges. That waits for neither a password nor a verification, which the role could block.
 		return &role.Plan{Exists: true, Diff: []string{"access"}}
 	case !f.Credential.Issued():
 		return role.Blocked(v1alpha1.TypeRoleReady, f.Credential.Missing)

@@ -32,7 +32,6 @@ func removed(mg *v1alpha1.PGLogin) bool {
 	return mg.GetAnnotations()[commonv1alpha1.AnnotationRemoved] != "" && mg.Spec.ForProvider.DeletionPolicy == commonv1alpha1.DeletionDelete
 }
 
-// expired reports whether the login is expired at a time.
 func expired(mg *v1alpha1.PGLogin, at time.Time) bool {
 	return mg.Spec.ForProvider.ValidUntil != nil && !at.Before(mg.Spec.ForProvider.ValidUntil.Time)
 }
@@ -71,24 +70,28 @@ func (e *external) dueRevocation(ctx context.Context, mg *v1alpha1.PGLogin, serv
 	return f, nil
 }
 
-// hadOwnerAccess reports whether the login can have set the password of the owner role.
+// hadOwnerAccess reports whether the registry records the access Owner for the login. Its user can have
+// set the password of the owner role, and so keeps access even when the login is disabled.
 func hadOwnerAccess(f *postgresql.Facts) bool {
 	return f.RoleRow != nil && f.RoleRow.Access == postgresql.AccessOwner
 }
 
 // revoke ends the access of both roles of the login, and any access that it gained to the owner role.
 func (e *external) revoke(ctx context.Context, f *role.Facts) error {
-	if err := e.RevokeRoles(ctx, f.Reservation); err != nil || !hadOwnerAccess(f.Server) {
+	if err := e.RevokeRoles(ctx, f.Reservation); err != nil {
 		return err
+	}
+	if !hadOwnerAccess(f.Server) {
+		return nil
 	}
 	if err := e.secureOwnerRole(ctx); err != nil {
 		return fmt.Errorf("role %q is disabled, but its user may still have access as the owner role %q: %w", e.Names.Role, role.NamesOf(e.database).Role, err)
 	}
-	return e.instance.ForgetAccess(ctx, f.Reservation)
+	return e.instance.ForgetAccess(ctx, f.Reservation) // hadOwnerAccess is false from now on.
 }
 
-// secureOwnerRole revokes the owner role if its password was changed. A login with the access Owner can
-// set that password and log in with it. Only the provider can restore the password, and it ends all sessions then.
+// secureOwnerRole checks that the owner role still has the password that the provider gave it. If not, it
+// revokes the role, which ends its sessions. If applications use that role, it then restores the password.
 func (e *external) secureOwnerRole(ctx context.Context) error {
 	if e.database == nil {
 		return nil
@@ -110,12 +113,18 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 		return err
 	}
 	err = e.instance.LogIn(ctx, postgresql.Credential{Username: names.Role, Password: password}, names.Database)
-	if changed := errors.Is(err, postgresql.ErrPasswordRejected); !changed {
-		return err // nil if the password still works.
+	if err == nil {
+		return nil // The password is unchanged.
+	}
+	if !errors.Is(err, postgresql.ErrPasswordRejected) {
+		return err
 	}
 	r := postgresql.Reservation{Names: names, Owner: f.RoleRow.Owner}
-	if err := e.instance.Revoke(ctx, r); err != nil || current.Login != names.Role {
-		return err // A previous login stays revoked. The current one gets its password and LOGIN back.
+	if err := e.instance.Revoke(ctx, r); err != nil {
+		return err
+	}
+	if current.Login != names.Role {
+		return nil // Applications have rotated to the second login, so the owner role stays revoked.
 	}
 	return e.instance.EnsureRole(ctx, r, postgresql.RoleSpec{ConnectionLimit: f.Role.ConnectionLimit, Password: password})
 }
@@ -124,7 +133,7 @@ func (e *external) secureOwnerRole(ctx context.Context) error {
 // After a rotation, the current credential of the PGDatabase is that of its second login.
 func issuedPassword(ctx context.Context, current *role.Credential, owner *postgresql.RegistryRow) (string, error) {
 	switch {
-	case current.Login == owner.Name || !current.Issued():
+	case current.Login == owner.Name || !current.Issued(): // Without a password, the read returns why it is missing.
 		return current.ReadIfLatest(ctx)
 	case current.Earlier != nil && owner.KVVersion > 0: // The source keeps earlier versions.
 		return current.Earlier(ctx, owner.KVVersion)
@@ -135,7 +144,7 @@ func issuedPassword(ctx context.Context, current *role.Credential, owner *postgr
 // warnOfGrants names the other roles with access to the database, after a login that could grant it
 // was revoked. The event is for the PGDatabase, which outlives the login.
 func (e *external) warnOfGrants(ctx context.Context, f *role.Facts) {
-	if e.database == nil || !f.Server.Exceeds(postgresql.AccessReadWrite) {
+	if couldGrant := f.Server.Exceeds(postgresql.AccessReadWrite); e.database == nil || !couldGrant {
 		return
 	}
 	others, err := e.instance.OtherGrantees(ctx, f.Reservation)

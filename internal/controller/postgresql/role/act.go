@@ -31,37 +31,42 @@ func Update[T setup.Object](ctx context.Context, mg T, e managed.TypedExternalCl
 		}
 		return err
 	}
-	if err := actAndObserve(); err != nil || !mustEndAccess() {
+	if err := actAndObserve(); err != nil {
 		return err
 	}
-	return actAndObserve()
+	if mustEndAccess() {
+		return actAndObserve()
+	}
+	return nil
 }
 
 // EndAccessFirst is the observation that makes the runtime call Update, for EndAccess.
 var EndAccessFirst = managed.ExternalObservation{ResourceExists: true, Diff: "previous login"}
 
-// EndAccess runs the transition that is due. It is the first step of an update, and needs no password.
+// EndAccess revokes both roles after a leak. After a rotation, it gives the previous login its deadline,
+// or revokes it. It is the first step of an update, and needs no password.
 func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error {
-	next := f.next(mg)
-	switch next {
+	due := f.dueTransition(mg)
+	switch due {
 	case none:
 		return nil
 	case revokeLeaked:
 		if err := c.RevokeRoles(ctx, f.Reservation); err != nil {
-			f.Credential = &Credential{Missing: err} // A remaining session could change a new password.
+			f.Credential = &Credential{Missing: err} // Set no new password, because a remaining session could change it.
 			return err
 		}
-		return c.Server.RecordLeak(ctx, f.Reservation, specOf(mg).leakedAt())
+		return c.Server.RecordLeak(ctx, f.Reservation, specOf(mg).reportedLeak())
 	}
-	p := f.previous
-	if check := f.Credential.CheckCurrent; !p.overlapStored && check != nil {
-		if err := check(ctx); err != nil { // With an outdated credential, p would be the current login.
+	previous := f.previous
+	// Before an overlap begins, rule out a stale cache: it would make the current login look like the previous one.
+	if !previous.overlapStored && f.Credential.CheckCurrent != nil {
+		if err := f.Credential.CheckCurrent(ctx); err != nil {
 			return err
 		}
 	}
-	r, _ := f.Role(p.Name)
-	if next == supersede {
-		return c.Server.Expire(ctx, r, p.start, p.deadline())
+	r, _ := f.Role(previous.Name)
+	if due == storeDeadline {
+		return c.Server.Expire(ctx, r, previous.start, previous.deadline())
 	}
 	return c.Server.Revoke(ctx, r)
 }
@@ -70,7 +75,7 @@ func (c *Client) EndAccess(ctx context.Context, mg setup.Object, f *Facts) error
 func (c *Client) RevokeRoles(ctx context.Context, r postgresql.Reservation) (err error) {
 	for _, login := range r.Logins() {
 		failure := c.Server.Revoke(ctx, login)
-		if login.Role == r.Role || !errors.Is(failure, postgresql.ErrConflict) {
+		if secondHasOtherOwner := login.Role != r.Role && errors.Is(failure, postgresql.ErrConflict); !secondHasOtherOwner {
 			err = errors.Join(err, failure)
 		}
 	}
@@ -83,22 +88,22 @@ func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) 
 	r, server := f.Role(f.Credential.Login)
 	registered := server.Role != nil && server.RoleRow != nil
 	hasNewPassword := registered && f.Credential.Issued() && !f.proven()
-	if !specOf(mg).SecondLogin.KeepsUsername() || !hasNewPassword {
+	if replacedWithoutOverlap := specOf(mg).SecondLogin.KeepsUsername() && hasNewPassword; !replacedWithoutOverlap {
 		return nil
 	}
 	password, err := f.Credential.ReadIfLatest(ctx)
 	if err != nil {
 		return err
 	}
-	// A new version can have the same password. Other login errors are drift that later steps repair.
+	// Only revoke if the server rejects the password, because a new version can have the same one.
 	switch err := c.Server.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database); {
 	case errors.Is(err, postgresql.ErrPasswordRejected):
-		// This includes a role that an interrupted attempt has revoked. It can have a late session.
+		// This repeats the revocation of an interrupted attempt, which can have missed a starting session.
 		return c.Server.Revoke(ctx, r)
 	case errors.Is(err, postgresql.ErrUnreachable), errors.Is(err, postgresql.ErrTooManyConnections):
 		return err
 	}
-	return nil
+	return nil // The password works, or the login has failed because of drift that later steps repair.
 }
 
 // InitialPassword returns the password for a new role, and for a revoked or expiring role that gets its
@@ -119,8 +124,11 @@ func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error
 // ApplyCredential applies the second login, proves the current password with logIn, and records its version
 // in the registry. The role only gets that password if the server rejects it.
 func (c *Client) ApplyCredential(ctx context.Context, mg setup.Object, f *Facts, logIn func(r postgresql.Reservation, password string) error) error {
-	if err := c.applySecondLogin(ctx, mg, f); err != nil || !f.Credential.Issued() {
+	if err := c.applySecondLogin(ctx, mg, f); err != nil {
 		return err
+	}
+	if !f.Credential.Issued() {
+		return nil
 	}
 	password, err := f.Credential.Read(ctx)
 	if err != nil {
@@ -142,7 +150,7 @@ func (c *Client) ApplyCredential(ctx context.Context, mg setup.Object, f *Facts,
 // applySecondLogin updates the second login if it exists, and creates it for its first password.
 func (c *Client) applySecondLogin(ctx context.Context, mg setup.Object, f *Facts) (err error) {
 	name := f.Reservation.Second
-	if f.Server.Second == nil || f.Server.Second.Role == nil && f.Credential.Login != name {
+	if needed := f.Server.Second != nil && (f.Server.Second.Role != nil || f.Credential.Login == name); !needed {
 		return nil
 	}
 	spec := f.RoleSpec(mg, name)
@@ -223,7 +231,7 @@ func (c *Client) Drop(ctx context.Context, mg setup.Object, r postgresql.Reserva
 	for _, login := range r.Logins() {
 		kept, err := c.Server.DropRole(ctx, login)
 		switch {
-		case login.Role == r.Second && errors.Is(err, postgresql.ErrConflict): // It has another owner.
+		case login.Role == r.Second && errors.Is(err, postgresql.ErrConflict): // Skip a second login with another owner.
 		case err != nil:
 			return err
 		case kept != nil:

@@ -39,7 +39,7 @@ import (
 //	revoked     the role has neither LOGIN nor a session, and its password is expired
 //
 // Each state follows from the server and the Secrets, so a reconcile can be interrupted anywhere.
-// GatherCredentials reads them, and Facts.next finds the transition that is due. act.go runs it.
+// GatherCredentials reads them, and Facts.dueTransition finds the next step. act.go runs it.
 
 // keyLeakedAt is the key with which a Secret confirms that its password was issued after a leak.
 const keyLeakedAt = "leakedAt"
@@ -113,8 +113,9 @@ func (c *Client) GatherCredentials(ctx context.Context, mg setup.Object, f *Fact
 		return err
 	}
 	status.Login = cmp.Or(status.Login, f.lastLogin())
-	other := r.Second // The role that does not have the current credential.
-	if cmp.Or(f.Credential.Login, status.Login) == r.Second {
+	current := cmp.Or(f.Credential.Login, status.Login) // A missing credential has no Login.
+	other := r.Second
+	if current == r.Second {
 		other = r.Role
 	}
 	if _, server := f.Role(other); server.Role.HasAccess() && server.RoleRow != nil {
@@ -129,11 +130,12 @@ func (c *Client) GatherCredentials(ctx context.Context, mg setup.Object, f *Fact
 // keeps its user name.
 func (f *Facts) lastLogin() string {
 	first, second := f.Server, f.Server.Second
-	works := func(f *postgresql.Facts) bool { return f.Role != nil && f.Role.Login && f.RoleRow != nil }
-	if !works(second) || works(first) && first.RoleRow.CredentialTime.After(second.RoleRow.CredentialTime) {
-		return f.Reservation.Role
+	works := func(s *postgresql.Facts) bool { return s.Role != nil && s.Role.Login && s.RoleRow != nil }
+	firstIsNewer := works(second) && works(first) && first.RoleRow.CredentialTime.After(second.RoleRow.CredentialTime)
+	if works(second) && !firstIsNewer {
+		return f.Reservation.Second
 	}
-	return f.Reservation.Second
+	return f.Reservation.Role
 }
 
 // Credential returns the current credential of an object. A missing source is not an error. The facts
@@ -152,7 +154,7 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, server *pos
 	if err != nil || !cred.Issued() {
 		return cred, err
 	}
-	leak := s.leakedAt()
+	leak := s.reportedLeak() // A password is only safe if its source knew of this leak when it issued it.
 	if leakedSinceIssue := !leak.IsZero() && leak.After(cred.leakBeforeIssue(ctx)); leakedSinceIssue {
 		return missing("the password has leaked: waiting for a new one with leakedAt %s in %q", leak.UTC().Format(time.RFC3339), ref.Name), nil
 	}
@@ -187,8 +189,11 @@ func withLogin(ctx context.Context, s spec, cred *Credential) (*Credential, erro
 
 func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
 	version, err := c.Secrets.Version(ctx, name)
-	if err != nil || version == "" {
-		return missing("Secret %q does not exist: create it with key %q", name.Name, keys[0]), err
+	if err != nil {
+		return nil, err
+	}
+	if version == "" {
+		return missing("Secret %q does not exist: create it with key %q", name.Name, keys[0]), nil
 	}
 	get := func(ctx context.Context) ([]string, error) {
 		v, current, err := c.Secrets.Read(ctx, name, keys...)
@@ -200,14 +205,14 @@ func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, k
 		}
 		return v, err
 	}
-	leakedAt := func(ctx context.Context) time.Time {
+	leakBeforeIssue := func(ctx context.Context) time.Time {
 		t := &metav1.Time{}
 		if v, current, err := c.Secrets.Read(ctx, name, keyLeakedAt); err != nil || current != version || t.UnmarshalQueryParameter(v[0]) != nil {
 			return time.Time{} // In doubt, the password counts as leaked.
 		}
 		return t.Time
 	}
-	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakBeforeIssue: leakedAt}, nil
+	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakBeforeIssue: leakBeforeIssue}, nil
 }
 
 func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
@@ -264,8 +269,9 @@ func (f *Facts) delivered() bool {
 	return f.Verification != nil && f.Verification.secretWorks() && f.Credential.Issued()
 }
 
-// leakedAt returns the last leak that a user has reported in the spec, or that the status has, or zero.
-func (s spec) leakedAt() time.Time {
+// reportedLeak returns the time of the last leak in the spec, or zero. A leak that is already in the
+// status still counts if a user removes it from the spec.
+func (s spec) reportedLeak() time.Time {
 	if s.SecondLogin == nil {
 		return time.Time{}
 	}
@@ -287,27 +293,27 @@ const (
 	none transition = iota
 	// revokeLeaked revokes both roles.
 	revokeLeaked
-	// supersede stores or shortens the deadline of the previous login.
-	supersede
+	// storeDeadline sets or shortens the deadline of the previous login, which is then superseded.
+	storeDeadline
 	// revokePrevious ends the overlap.
 	revokePrevious
 )
 
-// next returns the transition that is due. The first case that matches applies.
-func (f *Facts) next(mg setup.Object) transition {
+// dueTransition returns the transition that is due. The first case that matches applies.
+func (f *Facts) dueTransition(mg setup.Object) transition {
 	switch {
 	case !f.owns(f.Server) || errors.Is(f.Blocked, postgresql.ErrRestoredCopy): // The object must not change the roles.
 		return none
-	case specOf(mg).leakedAt().After(timeOf(f.handledLeak())):
+	case specOf(mg).reportedLeak().After(timeOf(f.handledLeak())):
 		return revokeLeaked
 	case f.previous == nil || !f.owns(f.previous.server):
 		return none
 	}
-	return f.previous.next(f.delivered(), IsTrue(mg, v1alpha1.TypeLoginVerified))
+	return f.previous.dueTransition(f.delivered(), IsTrue(mg, v1alpha1.TypeLoginVerified))
 }
 
 // MustEndAccess reports whether EndAccess has something to do. The facts can be incomplete.
-func (f *Facts) MustEndAccess(mg setup.Object) bool { return f.next(mg) != none }
+func (f *Facts) MustEndAccess(mg setup.Object) bool { return f.dueTransition(mg) != none }
 
 // Leaked reports whether both roles must be revoked for a leak.
-func (f *Facts) Leaked(mg setup.Object) bool { return f.next(mg) == revokeLeaked }
+func (f *Facts) Leaked(mg setup.Object) bool { return f.dueTransition(mg) == revokeLeaked }

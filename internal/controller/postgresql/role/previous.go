@@ -51,7 +51,7 @@ type previousLogin struct {
 	// start is the current time.
 	overlapStored bool
 	start         time.Time
-	// An unused login ends after minOverlap, any login after maxOverlap. An overlap in the spec sets both.
+	// An unused login ends after minOverlap, any login after maxOverlap.
 	minOverlap, maxOverlap time.Duration
 	// neverExpires is true for the old password of an imported role, until the spec revokes it.
 	neverExpires bool
@@ -64,20 +64,21 @@ func (c *Client) gatherPrevious(ctx context.Context, mg setup.Object, name strin
 	p := &previousLogin{
 		PreviousLogin: v1alpha1.PreviousLogin{Name: name}, server: server, start: server.Time.Truncate(time.Second),
 		overlapStored: !row.SupersededTime.IsZero() && server.Role.ValidUntil != nil,
-		minOverlap:    cmp.Or(defaults.MinOverlap.Duration, defaultMinOverlap), maxOverlap: cmp.Or(defaults.MaxOverlap.Duration, defaultMaxOverlap),
 	}
-	if p.overlapStored && row.SupersededTime.Before(p.start) { // A later time is from a wrong clock.
+	if p.overlapStored && row.SupersededTime.Before(p.start) { // A start in the future is from a wrong clock.
 		p.start = row.SupersededTime
 	}
-	if second.Overlap != nil {
+	db, isDatabase := mg.(*v1alpha1.PGDatabase)
+	imported := isDatabase && server.HasOldPassword() // The role still has its password from before the import.
+	revokesImported := imported && db.Spec.ForProvider.Import != nil && db.Spec.ForProvider.Import.RevokeOldPassword
+	p.neverExpires = imported && !revokesImported
+	switch {
+	case revokesImported:
+		p.minOverlap, p.maxOverlap = 0, 0
+	case second.Overlap != nil:
 		p.minOverlap, p.maxOverlap = second.Overlap.Duration, second.Overlap.Duration
-	}
-	if db, ok := mg.(*v1alpha1.PGDatabase); ok && server.HasOldPassword() {
-		options := db.Spec.ForProvider.Import
-		p.neverExpires = options == nil || !options.RevokeOldPassword
-		if !p.neverExpires {
-			p.minOverlap, p.maxOverlap = 0, 0
-		}
+	default:
+		p.minOverlap, p.maxOverlap = cmp.Or(defaults.MinOverlap.Duration, defaultMinOverlap), cmp.Or(defaults.MaxOverlap.Duration, defaultMaxOverlap)
 	}
 	c.findUsers(ctx, mg, p)
 	return p
@@ -108,23 +109,23 @@ func (p *previousLogin) status(delivered bool) *v1alpha1.PreviousLogin {
 	return &s
 }
 
-// next returns the transition that is due, by the clock of the server. The first case that matches applies.
+// dueTransition returns the transition that is due, by the clock of the server. The first case that matches applies.
 // delivered is true if the Secret has the current credential. loginVerified is the condition LoginVerified.
-func (p *previousLogin) next(delivered, loginVerified bool) transition {
+func (p *previousLogin) dueTransition(delivered, loginVerified bool) transition {
 	overlap, now := p.status(delivered), p.server.Time
 	minOverlapOver := overlap.KeptUntil != nil && !overlap.KeptUntil.After(now)
 	unused := p.usersKnown && !p.used
 	switch {
-	case !p.server.Role.Login: // A session has survived a revocation, and must not get an overlap.
+	case !p.server.Role.Login: // The role was revoked, but a session has survived. It gets no overlap.
 		return revokePrevious
-	case overlap.ValidUntil == nil: // The overlap has not begun.
+	case overlap.ValidUntil == nil: // The overlap has not begun, or the login never expires.
 		return none
 	case !overlap.ValidUntil.After(now): // The deadline has passed.
 		return revokePrevious
 	case minOverlapOver && unused && loginVerified:
 		return revokePrevious
 	case !p.overlapStored || overlap.ValidUntil.Unix() != p.server.Role.ValidUntil.Unix(): // The server lacks the deadline.
-		return supersede
+		return storeDeadline
 	}
 	return none
 }
@@ -142,7 +143,7 @@ func (p *previousLogin) report(mg setup.Object, recorder event.Recorder, deliver
 // findUsers reads the Pods and the sessions. It only logs errors, so that they delay no deadline.
 func (c *Client) findUsers(ctx context.Context, mg setup.Object, p *previousLogin) {
 	var podsErr error
-	if !p.server.RoleRow.CredentialTime.IsZero() { // The Secret never had the password of an imported role.
+	if !p.server.RoleRow.CredentialTime.IsZero() { // It is zero for an imported password, which no Pod can have from the Secret.
 		p.Users, podsErr = c.podsBefore(ctx, mg, p.start)
 		p.PodsChecked = podsErr == nil
 		if kerrors.IsForbidden(podsErr) {
@@ -152,20 +153,21 @@ func (c *Client) findUsers(ctx context.Context, mg setup.Object, p *previousLogi
 	if last := specOf(mg).status.PreviousLogin; last != nil && last.Name == p.Name {
 		p.LastUsedTime = last.LastUsedTime
 	}
-	now, quietPeriod := p.server.Time, min(p.minOverlap/4, maxQuietPeriod) // A short overlap must leave time to become unused.
+	// The login counts as used for a quiet period after its last session. That is much shorter than the overlap, so it can end in time.
+	now, quietPeriod := p.server.Time, min(p.minOverlap/4, maxQuietPeriod)
 	usedWithin := func(d time.Duration) bool { return p.LastUsedTime != nil && now.Sub(p.LastUsedTime.Time) < d }
-	sessions, err := c.Server.SessionsOf(ctx, p.Name, maxUsers)
+	sessions, sessionsErr := c.Server.SessionsOf(ctx, p.Name, maxUsers)
 	for _, s := range sessions {
 		p.Users = append(p.Users, v1alpha1.LoginUser{Address: s.Address, Application: s.Application, Since: *statusTime(s.Since)})
 	}
 	if len(sessions) > 0 && !usedWithin(quietPeriod/10) { // Only coarse steps, or each poll would write the status.
 		p.LastUsedTime = statusTime(now)
 	}
-	if err = cmp.Or(err, podsErr); err != nil {
+	if err := cmp.Or(sessionsErr, podsErr); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot find the users of the previous login")
 	}
 	p.used = len(p.Users) > 0 || usedWithin(quietPeriod)
-	p.usersKnown = err == nil
+	p.usersKnown = sessionsErr == nil && podsErr == nil
 }
 
 // podsBefore returns Pods that were created before a time, and keep a password of the delivered Secret.

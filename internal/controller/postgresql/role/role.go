@@ -133,7 +133,8 @@ func (c *Client) Disconnect(context.Context) error { return nil }
 // Facts are what a reconcile has read about the roles of an object.
 type Facts struct {
 	// Server has the database, the roles, and their registry rows.
-	Server      *postgresql.Facts
+	Server *postgresql.Facts
+	// Reservation is what the object wants in the registry: its names, and who owns them.
 	Reservation postgresql.Reservation
 	// Blocked says why nothing can change until a user or another object changes something. The other
 	// facts can be incomplete then.
@@ -189,7 +190,8 @@ func (f *Facts) RoleSpec(mg setup.Object, name string) postgresql.RoleSpec {
 		s.ValidUntil = l.Spec.ForProvider.ValidUntil.Truncate(time.Second)
 	}
 	if db, ok := mg.(*v1alpha1.PGDatabase); ok && db.Spec.ForProvider.Import == nil && f.Server.HasOldPassword() {
-		s.ConnectionLimit = f.Server.Role.ConnectionLimit // An import without options: the limit in the spec may be only a default.
+		// An imported role keeps its limit. Without spec.forProvider.import, the limit in the spec may be only a default.
+		s.ConnectionLimit = f.Server.Role.ConnectionLimit
 	}
 	if name != f.Reservation.Role {
 		s.ActsAs = f.Reservation.Role
@@ -218,8 +220,10 @@ func (f *Facts) CredentialDrift(mg setup.Object) (drift []string) {
 func CheckConnectionLimit(mg setup.Object, role *postgresql.RoleFacts, cfg *connect.PostgresConfig) error {
 	const noLimit = -1
 	highest, want := int(cfg.Limits.ConnectionLimit), Limit(specOf(mg).ConnectionLimit)
-	within := func(limit int) bool { return limit == noLimit || (want != noLimit && want <= limit) }
-	if configured := highest != 0; !configured || within(highest) || (role != nil && within(role.ConnectionLimit)) {
+	wantsAtMost := func(limit int) bool { return limit == noLimit || (want != noLimit && want <= limit) }
+	configAllows := highest == 0 || wantsAtMost(highest) // 0 means that the config sets no limit.
+	keepsOrLowers := role != nil && wantsAtMost(role.ConnectionLimit)
+	if configAllows || keepsOrLowers {
 		return nil
 	}
 	return Errorf(v1alpha1.ReasonLimitExceeded, "connectionLimit %d exceeds the highest value that %s allows: set it to a value from 1 to %d",
@@ -261,10 +265,10 @@ func (p *Plan) add(c xpv2.Condition, warn bool) {
 	}
 }
 
-// DecideAndVerify returns the final plan. It calls decide again after each step that adds to the facts: the
-// verification if the plan requests it, and the check for a restored copy if the plan has changes.
-// A restored copy of the Kubernetes cluster must not change a server that the original still uses.
-// With an error, it returns the last plan.
+// DecideAndVerify returns the last plan of decide, also with an error. Two steps can make it decide again:
+//  1. If the plan requests a verification, it logs in.
+//  2. If the plan has changes, it checks whether this Kubernetes cluster is a restored copy. A copy
+//     must not change a server that the original still uses.
 func (c *Client) DecideAndVerify(ctx context.Context, mg setup.Object, f *Facts, decide func() *Plan, logIn func(*Verification) error) (p *Plan, err error) {
 	p = decide()
 	if p.Verify {
@@ -283,7 +287,8 @@ func (c *Client) DecideAndVerify(ctx context.Context, mg setup.Object, f *Facts,
 	return p, err
 }
 
-// Decide returns the plan for roles that exist, given their drift on the server. It requests a missing Verification from DecideAndVerify.
+// Decide returns the plan for roles that exist, given their drift on the server. The first case that
+// matches applies, so it only requests a verification if it knows of nothing to change.
 func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
 	v := f.Verification
 	switch {
@@ -297,14 +302,13 @@ func Decide(mg setup.Object, f *Facts, drift []string) *Plan {
 		return &Plan{Exists: true, Diff: []string{"password"}}
 	}
 	p := &Plan{Exists: true, UpToDate: len(v.Drift) == 0, Diff: v.Drift}
-	switch {
-	case !p.UpToDate: // The update sets RoleReady.
-	case f.Credential.Issued():
+	switch { // If the plan is not up to date, the update sets RoleReady.
+	case p.UpToDate && f.Credential.Issued():
 		p.Conditions = append(p.Conditions, Passed(v1alpha1.TypeRoleReady))
-	default:
+	case p.UpToDate && !f.Credential.Issued():
 		p.Warnings = append(p.Warnings, Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, f.Credential.Missing.Error()))
 	}
-	if c := v.LoginCheck; c.Type != "" {
+	if c := v.LoginCheck; c.Type != "" { // The spec has a login check.
 		failed := c.Reason == v1alpha1.ReasonLoginRejected || c.Reason == v1alpha1.ReasonEndpointUnreachable
 		secretLost := c.Reason == v1alpha1.ReasonSecretNotReady && IsTrue(mg, c.Type) // Not the first delivery.
 		p.add(c, failed || secretLost)

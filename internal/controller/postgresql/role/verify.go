@@ -88,7 +88,7 @@ func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn fu
 	if v != nil {
 		v.Overdue = time.Since(v.At) >= c.maxVerificationAge
 	}
-	// A routine verification does not take the application's last free connection.
+	// An overdue verification waits if it would take the application's last free connection.
 	if v == nil || (v.Overdue && !f.Server.FewConnections) {
 		v = &Verification{}
 		switch err := logIn(v); {
@@ -100,8 +100,8 @@ func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn fu
 		}
 		c.RememberVerification(mg, f, v)
 	}
-	// After an error, there is no result. Otherwise the status could get a new version while LoginVerified
-	// is about the previous one, and the previous password could expire before the new one is delivered.
+	// Do not return v with an error. The status would get the new credential version, while LoginVerified is
+	// still True for the previous one. The previous password could then expire before the new one is delivered.
 	if err := c.checkLogin(ctx, mg, f, v); err != nil {
 		return nil, err
 	}
@@ -116,19 +116,24 @@ func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *V
 	}
 	secret := types.NamespacedName{Namespace: mg.GetNamespace(), Name: check.SecretRef.Name}
 	version, err := c.Secrets.Version(ctx, secret)
-	alreadyPassed := v.secretWorks() && v.SecretVersion == version
-	if err != nil || alreadyPassed {
+	if err != nil {
 		return err
+	}
+	if alreadyPassed := v.secretWorks() && v.SecretVersion == version; alreadyPassed {
+		return nil
 	}
 	v.SecretVersion, v.withheld = version, false
-	v.LoginCheck, err = c.verifySecret(ctx, mg, secret, f.Credential)
-	if err != nil || v.LoginCheck.Reason != v1alpha1.ReasonPending {
+	if v.LoginCheck, err = c.verifySecret(ctx, mg, secret, f.Credential); err != nil {
 		return err
 	}
-	return c.verifyBeforeDelivery(ctx, mg, f, v) // The Secret still has the previous credential.
+	if secretHasPrevious := v.LoginCheck.Reason == v1alpha1.ReasonPending; secretHasPrevious {
+		return c.verifyBeforeDelivery(ctx, mg, f, v)
+	}
+	return nil
 }
 
-// verifySecret returns LoginVerified. It logs in with the Secret, unless that has the proven credential.
+// verifySecret returns LoginVerified. It logs in with the Secret, unless that has the proven
+// credential: the current one of the source, with which Verify has already logged in.
 func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types.NamespacedName, proven *Credential) (xpv2.Condition, error) {
 	const t = v1alpha1.TypeLoginVerified
 	keys := specOf(mg).loginCheck.SecretRef
@@ -136,9 +141,9 @@ func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types
 	if _, ok := errors.AsType[*connect.MissingSecretError](err); ok {
 		return Failed(t, v1alpha1.ReasonSecretNotReady, err.Error()), nil
 	}
-	password := "" // It stays empty if the source has no password yet.
+	provenPassword := "" // It stays empty if the source has no password yet.
 	if err == nil && proven.Issued() {
-		password, err = proven.Read(ctx)
+		provenPassword, err = proven.Read(ctx)
 	}
 	if err != nil {
 		return xpv2.Condition{}, err
@@ -149,7 +154,7 @@ func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types
 		return Failed(t, v1alpha1.ReasonLoginRejected, fmt.Sprintf("the user name in the Secret is not %q", c.Names.Role)), nil
 	case proven.Issued() && user.Username != proven.Login:
 		return Failed(t, v1alpha1.ReasonPending, "the Secret still has the previous credential"), nil
-	case user.Password != password: // Not the proven password, so only a login can tell.
+	case user.Password != provenPassword: // Only a login can show whether it works.
 		if err := c.Server.LogIn(ctx, user, c.Names.Database); errors.Is(err, postgresql.ErrLoginRejected) {
 			return Failed(t, v1alpha1.ReasonLoginRejected, err.Error()), nil
 		} else if err != nil {
@@ -235,12 +240,12 @@ func (c *Connector) SecretConflict(ctx context.Context, mg setup.Object) (confli
 	if s == nil {
 		return c.missingSecretConflict(ctx, mg, check.SecretRef.Name, composite.UID)
 	}
-	if uid, _ := c.deliveredSecrets.Load(mg.GetUID()); uid == s.GetUID() {
+	if alreadyChecked, _ := c.deliveredSecrets.Load(mg.GetUID()); alreadyChecked == s.GetUID() {
 		return nil, nil
 	}
-	if uid, err := c.deliveredFor(ctx, s); err != nil {
+	if recipient, err := c.deliveredFor(ctx, s); err != nil {
 		return nil, err
-	} else if uid != composite.UID {
+	} else if recipient != composite.UID {
 		return Errorf(v1alpha1.ReasonConflict, "Secret %q exists and was not delivered for this composite: choose another name", s.GetName()), nil
 	}
 	c.deliveredSecrets.Store(mg.GetUID(), s.GetUID())
