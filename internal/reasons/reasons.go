@@ -80,7 +80,8 @@ func (t *Table) Find(condition, reason string) (Entry, bool) {
 	return Entry{}, false
 }
 
-// entries returns the table's own entries for a condition type, and then the included ones.
+// entries returns the table's own entries whose Condition is exactly this one, and then all entries of
+// the tables in Includes[condition]. Those can be for any condition type, so Find checks it again.
 func (t *Table) entries(condition string) []Entry {
 	out := slices.DeleteFunc(slices.Clone(t.Entries), func(e Entry) bool { return e.Condition != condition })
 	for _, included := range t.Includes[condition] {

@@ -23,9 +23,9 @@ func fieldsOf(path string, s *extv1.JSONSchemaProps) []field {
 	switch {
 	case isLabelSelector(s), path == "status.conditions":
 		return nil
-	case s.Items != nil:
+	case s.Items != nil: // A list.
 		return fieldsOf(path+"[]", elementSchema(s))
-	case elementSchema(s) != nil:
+	case elementSchema(s) != nil: // A map.
 		return fieldsOf(path+"{}", elementSchema(s))
 	}
 	var required, optional []field
@@ -35,8 +35,8 @@ func fieldsOf(path string, s *extv1.JSONSchemaProps) []field {
 		if p.Default != nil {
 			f.Default = code(string(p.Default.Raw))
 		}
-		if in := elementSchema(p); in != nil {
-			f.Description = cmp.Or(f.Description, in.Description)
+		if element := elementSchema(p); element != nil {
+			f.Description = cmp.Or(f.Description, element.Description)
 		}
 		if slices.Contains(s.Required, name) {
 			f.Default = cmp.Or(f.Default, "required")
@@ -56,15 +56,15 @@ func isLabelSelector(s *extv1.JSONSchemaProps) bool {
 }
 
 func typeOf(s *extv1.JSONSchemaProps) string {
-	switch in := elementSchema(s); {
+	switch element := elementSchema(s); {
 	case isLabelSelector(s):
 		return "label selector"
 	case s.XIntOrString:
 		return "integer or string"
-	case in != nil && s.Items != nil:
-		return "list of " + typeOf(in)
-	case in != nil:
-		return "map to " + typeOf(in)
+	case element != nil && s.Items != nil:
+		return "list of " + typeOf(element)
+	case element != nil:
+		return "map to " + typeOf(element)
 	case s.XPreserveUnknownFields != nil && *s.XPreserveUnknownFields:
 		return "any"
 	case s.Format != "":
@@ -98,8 +98,8 @@ func limits(s *extv1.JSONSchemaProps) []string {
 		add("no duplicates")
 	}
 	out = append(out, rules(s.XValidations)...)
-	if in := elementSchema(s); in != nil {
-		for _, l := range limits(in) {
+	if element := elementSchema(s); element != nil {
+		for _, l := range limits(element) {
 			add("each: %s", l)
 		}
 	}
@@ -117,7 +117,6 @@ func elementSchema(s *extv1.JSONSchemaProps) *extv1.JSONSchemaProps {
 	return nil
 }
 
-// bounds adds a minimum and maximum.
 func bounds[T int64 | float64](add func(string, ...any), unit string, minimum, maximum *T) {
 	// %v would show large numbers with an exponent.
 	number := func(n *T) string { return strconv.FormatFloat(float64(*n), 'f', -1, 64) }

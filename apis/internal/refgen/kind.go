@@ -10,8 +10,7 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/reasons"
 )
 
-// inherited are the fields that Crossplane adds to all managed resources. The index describes them
-// once.
+// inherited are the fields that Crossplane adds to all managed resources. The index describes them.
 var inherited = []string{
 	"spec.initProvider", "spec.managementPolicies", "spec.providerConfigRef", "spec.writeConnectionSecretToRef",
 	"status.lastHandledReconcileAt", "status.observedGeneration",
@@ -27,7 +26,6 @@ type kind struct {
 	Similar *kind
 }
 
-// Name returns the name of the kind.
 func (k *kind) Name() string { return k.Spec.Names.Kind }
 
 // Page returns the file name of the page with the kind: the first label of the API group.

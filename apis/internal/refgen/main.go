@@ -26,7 +26,6 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"lower": strings.ToLower, "join": strings.Join, "cell": cell, "paragraph": paragraph, "rules": rules,
 }).ParseFS(templateFiles, "*.md.tmpl"))
 
-// CLI of this program.
 type CLI struct {
 	Output string   `help:"Output directory. It is created if it does not exist." required:"" type:"path"`
 	From   []string `arg:"" help:"Directories with definitions." type:"existingdir"`

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// CLI of this program.
 type CLI struct {
 	Released string `arg:"" help:"Directory with the definitions of the release." type:"existingdir"`
 	Current  string `arg:"" help:"Directory with the current definitions, in the same files." type:"existingdir"`

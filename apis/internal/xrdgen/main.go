@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// CLI of this program.
 type CLI struct {
 	CRDs   string `help:"Directory with the CustomResourceDefinitions." name:"crds" required:"" type:"existingdir"`
 	Output string `help:"Output directory. It is created if it does not exist." required:"" type:"path"`

@@ -12,6 +12,7 @@ import (
 
 // This file manages additional logins: roles that can use a database, but do not own it. EnsureLogin
 // creates the role and grants its Access, CheckAccess compares that, and RevokePrivileges removes it.
+// The registry is the table in which the provider records who manages each role, and its last Access.
 
 // An Access is what a login can do in its database.
 type Access string
@@ -65,12 +66,12 @@ func (f *Facts) Exceeds(a Access) bool {
 // EnsureLogin reserves the role, which is an additional login of the reserved database, and creates
 // or updates it. It then changes the privileges that differ from the spec.
 //
-// Open sessions and transactions keep their privileges, so the caller must call Revoke first for a login
-// that loses some. It gets LOGIN back only after it has lost them.
+// Open sessions keep their privileges. So if Facts.Exceeds is true, the caller must first call Revoke,
+// which removes LOGIN and ends the sessions. EnsureLogin removes the excess before it restores LOGIN.
 //
-// Grants run in a session that logged in with the credential of the owner, like extensions do.
-func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpec, owner Credential) error {
-	if err := i.demote(ctx, r, spec, owner); err != nil {
+// GRANT and REVOKE for objects run in a session that logs in with ownerCredential.
+func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpec, ownerCredential Credential) error {
+	if err := i.demote(ctx, r, spec, ownerCredential); err != nil {
 		return err
 	}
 	err := i.transact(ctx, r, func(s *session, f *Facts) error {
@@ -80,8 +81,8 @@ func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpe
 		if err := s.joinRole(ctx, f); err != nil {
 			return err
 		}
-		record := "UPDATE " + registryTable + " SET access = " + literal(string(spec.Access)) + " WHERE kind = 'role' AND name = " + literal(r.Role)
-		if err := s.apply(ctx, r.Role, step{f.RoleRow.Access != spec.Access, OpRegister, record}); err != nil {
+		storeAccess := "UPDATE " + registryTable + " SET access = " + literal(string(spec.Access)) + " WHERE kind = 'role' AND name = " + literal(r.Role)
+		if err := s.apply(ctx, r.Role, step{f.RoleRow.Access != spec.Access, OpRegister, storeAccess}); err != nil {
 			return err
 		}
 		if spec.Access == AccessOwner {
@@ -92,18 +93,18 @@ func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpe
 	if err != nil {
 		return err
 	}
-	return i.changeAccess(ctx, r, spec, owner)
+	return i.changeAccess(ctx, r, spec, ownerCredential)
 }
 
-// ForgetAccess records that a revoked login has lost the access Owner. The registry gets ReadWrite, and
-// not less, because the login can have granted privileges to itself.
+// ForgetAccess records that a revoked login no longer has AccessOwner. It stores ReadWrite: the login may
+// have granted itself write privileges, so a later change to ReadOnly must still count as a demotion.
 func (i *Instance) ForgetAccess(ctx context.Context, r Reservation) error {
 	const sql = "UPDATE " + registryTable + " SET access = 'ReadWrite' WHERE kind = 'role' AND name = $1"
 	return i.write(ctx, r, func(s *session) error { return s.exec(ctx, OpRegister, r.Role, sql, r.Role) })
 }
 
 // demote changes the privileges of a login that has more than the access of the spec.
-func (i *Instance) demote(ctx context.Context, r Reservation, spec LoginSpec, owner Credential) error {
+func (i *Instance) demote(ctx context.Context, r Reservation, spec LoginSpec, ownerCredential Credential) error {
 	f, err := i.Observe(ctx, r.Names)
 	if err != nil || !f.Exceeds(spec.Access) {
 		return err
@@ -113,7 +114,7 @@ func (i *Instance) demote(ctx context.Context, r Reservation, spec LoginSpec, ow
 	if err != nil {
 		return err
 	}
-	return i.changeAccess(ctx, r, spec, owner)
+	return i.changeAccess(ctx, r, spec, ownerCredential)
 }
 
 // leaveOwner ends the membership of a login in the owner role. It reads the result, because REVOKE
@@ -133,14 +134,18 @@ func (s *session) leaveOwner(ctx context.Context, f *Facts, owner string) error 
 	if err != nil || !m.exists {
 		return err
 	}
-	if m, err = s.membership(ctx, role, owner); err != nil || !m.exists {
+	remaining, err := s.membership(ctx, role, owner)
+	if err != nil {
 		return err
 	}
-	return errorf(ErrConflict, "role %q stays without LOGIN: an administrator must revoke its membership in %q, which the provider did not grant", role, owner)
+	if remaining.exists {
+		return errorf(ErrConflict, "role %q stays without LOGIN: an administrator must revoke its membership in %q, which the provider did not grant", role, owner)
+	}
+	return nil
 }
 
 // RevokePrivileges removes the privileges of a login in its database, so that it can be dropped.
-func (i *Instance) RevokePrivileges(ctx context.Context, r Reservation, owner Credential) error {
+func (i *Instance) RevokePrivileges(ctx context.Context, r Reservation, ownerCredential Credential) error {
 	f, err := i.Observe(ctx, r.Names)
 	if err != nil || f.Role == nil || f.Database == nil {
 		return err
@@ -148,10 +153,10 @@ func (i *Instance) RevokePrivileges(ctx context.Context, r Reservation, owner Cr
 	if err := cmp.Or(i.permit(ctx, r), f.checkOwned(r, KindRole)); err != nil {
 		return err
 	}
-	return i.changeAccess(ctx, r, LoginSpec{Owner: f.Database.Owner}, owner)
+	return i.changeAccess(ctx, r, LoginSpec{Owner: f.Database.Owner}, ownerCredential) // A spec without Access revokes everything.
 }
 
-// membershipSQL selects the membership of role $1 in the owner role $2. $3 is setOption.
+// membershipSQL selects the membership of role $1 in the owner role $2. $3 is the privilege for SET ROLE.
 const membershipSQL = `SELECT pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3), pg_has_role(r.oid, o.oid, 'MEMBER'),
 	coalesce('role=' || o.rolname = ANY (r.rolconfig), false)
 	FROM pg_roles r, pg_roles o WHERE r.rolname = $1 AND o.rolname = $2`
@@ -208,10 +213,14 @@ func (i *Instance) CheckAccess(ctx context.Context, r Reservation, spec LoginSpe
 			return err
 		}
 		changes, err := s.accessChanges(ctx, r.Role, spec)
-		isOwner := spec.Access == AccessOwner
-		check.Granted = len(changes) == 0 && m == membership{inheritsAndCanSet: isOwner, exists: isOwner, actsAsOwner: isOwner}
-		if err != nil || isOwner || !check.Granted {
+		if err != nil {
 			return err
+		}
+		wantsOwner := spec.Access == AccessOwner
+		wantedMembership := membership{inheritsAndCanSet: wantsOwner, exists: wantsOwner, actsAsOwner: wantsOwner}
+		check.Granted = len(changes) == 0 && m == wantedMembership
+		if wantsOwner || !check.Granted {
+			return nil // An owner has no excess, and other logins are checked once their grants match.
 		}
 		if err := s.scan(ctx, r.Role, closedSchemaSQL, []any{r.Role, spec.Owner}, &check.ClosedSchema); err != nil {
 			return err
@@ -230,7 +239,7 @@ func (i *Instance) CheckAccess(ctx context.Context, r Reservation, spec LoginSpe
 	return check, err
 }
 
-// OtherGrantees returns the roles of other owners that were granted CONNECT on the database.
+// OtherGrantees returns the roles with a CONNECT grant on the database that are not registered for r.Owner.
 func (i *Instance) OtherGrantees(ctx context.Context, r Reservation) ([]string, error) {
 	return queryRegistry(ctx, i, pgx.RowTo[string], `SELECT DISTINCT rolname::text FROM pg_database, aclexplode(datacl) JOIN pg_roles r ON r.oid = grantee
 		WHERE datname = $1 AND privilege_type = 'CONNECT' AND r.oid <> datdba
@@ -238,11 +247,10 @@ func (i *Instance) OtherGrantees(ctx context.Context, r Reservation) ([]string, 
 }
 
 // changeAccess changes the privileges of a login as the owner role.
-func (i *Instance) changeAccess(ctx context.Context, r Reservation, spec LoginSpec, owner Credential) error {
-	return i.asUser(ctx, owner, r.Database, func(s *session) error {
-		// Parallel changes of the same object can fail. The lock prevents this until the session is
-		// closed. Any login of the database can hold this lock, too, so the change does not depend
-		// on it.
+func (i *Instance) changeAccess(ctx context.Context, r Reservation, spec LoginSpec, ownerCredential Credential) error {
+	return i.asUser(ctx, ownerCredential, r.Database, func(s *session) error {
+		// Parallel grants on one object can fail, so this lock serialises them until the session ends.
+		// A lock timeout is ignored: otherwise any login could block the change by holding the lock.
 		err := s.call(ctx, OpLock, r.Database, "SELECT pg_advisory_lock($1)", lockKey(KindDatabase, r.Database))
 		if err != nil && !hasCode(err, pgerrcode.LockNotAvailable) {
 			return err
@@ -258,7 +266,7 @@ func (i *Instance) changeAccess(ctx context.Context, r Reservation, spec LoginSp
 	})
 }
 
-// setRole makes the session act as the owner role, also if the second login has logged in.
+// setRole makes the session act as the owner role, also if one of its members has logged in.
 func (s *session) setRole(ctx context.Context, owner string) error {
 	return s.call(ctx, OpLogin, s.database, "SELECT set_config('role', $1, false)", owner)
 }
@@ -274,7 +282,7 @@ const accessSQL = `WITH pairs AS (SELECT * FROM unnest($3::text[], $4::text[]) w
 		UNION ALL SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%I.%I', nspname, relname), relacl
 			FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
 			WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, relowner, 'USAGE')
-		-- No access includes functions, so they only matter without pairs.
+		-- The provider never grants privileges on functions. It only revokes them when the role loses all access.
 		UNION ALL SELECT 'ROUTINE', format('%I.%I(%s)', nspname, proname, pg_get_function_identity_arguments(p.oid)), proacl
 			FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
 			WHERE cardinality($3::text[]) = 0 AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, proowner, 'USAGE')

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A Change describes the registered databases and roles that exist with a new identity. pg_upgrade
-// changes the system identifier, and a restore from a dump changes the OIDs. Both keep the registry.
-// An unrelated server does not have its rows, so it cannot be accepted.
+// A Change describes the databases and roles whose identity differs from the one in the registry, the
+// provider's table of owners. An identity is the server's system identifier and the object's OID.
+// pg_upgrade changes the first, and a restore from a dump the second. Both keep the registry.
 type Change struct {
 	// ID is a digest of the new identities, so its acceptance does not apply to any later change. It is
 	// empty if nothing has changed.
@@ -17,8 +17,8 @@ type Change struct {
 	OtherServer bool
 }
 
-// changedSQL selects the registry rows whose object has a new identity on the server $1, if it is safe to
-// accept that. An identity is empty if a server hides it, and then only the OID counts.
+// changedSQL defines two tables. changed has the registry rows whose new identity is safe to accept, and
+// digest has Change.ID. $1 is the system identifier. It is empty if the server hides it: then only OIDs count.
 const changedSQL = `WITH changed AS (
 		SELECT recorded.kind, recorded.name, live.* FROM ` + registryTable + ` recorded
 		LEFT JOIN pg_roles r ON recorded.kind = 'role' AND r.rolname = recorded.name
@@ -26,7 +26,7 @@ const changedSQL = `WITH changed AS (
 		LEFT JOIN ` + registryTable + ` owner_role ON owner_role.kind = 'role' AND owner_role.name = pg_get_userbyid(d.datdba)
 		CROSS JOIN LATERAL (SELECT coalesce(r.oid, d.oid) AS oid, $1 <> '' AND recorded.server_identity NOT IN ('', $1) AS other_server) live
 		WHERE recorded.oid IS NOT NULL AND (live.other_server OR live.oid <> recorded.oid) AND CASE
-			-- The object was dropped. Its name is only free for others if its retained row names this server.
+			-- The object was retained and then dropped. Others can only reuse its name once its row has the new system identifier.
 			WHEN live.oid IS NULL THEN recorded.state = 'retained'
 			-- A role must have no special privileges, and a database must belong to a role of its registered owner.
 			WHEN recorded.kind = 'role' THEN NOT (r.rolsuper OR r.rolcreatedb OR r.rolcreaterole OR r.rolreplication OR r.rolbypassrls)

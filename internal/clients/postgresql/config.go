@@ -50,8 +50,7 @@ type Config struct {
 	Port int
 	// Database is used while the registry database does not exist. It is postgres by default.
 	Database string
-	// RegistryDatabase has the ownership registry. It is terdut by default, and is created if it
-	// does not exist.
+	// RegistryDatabase has the ownership registry. It is terdut by default, and is created if missing.
 	RegistryDatabase string
 	// SSLMode is disable, require, verify-ca or verify-full, which is the default. There is no
 	// fallback to a weaker mode.
@@ -70,8 +69,8 @@ type Config struct {
 	MaxConnections int
 	// ApplicationName is provider-terdut by default.
 	ApplicationName string
-	// UID is the uid of the provider config. Without it, a restored copy of the cluster is not
-	// recognised.
+	// UID is the uid of the provider config. The provider needs it to detect that its Kubernetes
+	// cluster is a copy, restored from a backup.
 	UID string
 	// Heartbeat is the timestamp in the provider config's status that reveals such a copy.
 	Heartbeat Heartbeat
@@ -167,8 +166,7 @@ func (c Config) tlsConfig() (*tls.Config, error) {
 	return t, nil
 }
 
-// verifyChainOnly replaces the standard verification, which includes the host name, with one of the
-// certificate chain.
+// verifyChainOnly makes t verify the certificate chain, but not the host name.
 func verifyChainOnly(t *tls.Config) {
 	t.InsecureSkipVerify = true // VerifyConnection replaces it.
 	roots := t.RootCAs
@@ -185,8 +183,11 @@ func verifyChainOnly(t *tls.Config) {
 }
 
 // connConfig returns the config of a connection. It sets each field, so that values need no
-// escaping and PG* variables of the environment have no effect. The provider's own role has the purposes
-// management and managerInTenant. A tenant's role has login at the server, and application at the address for applications.
+// escaping and PG* variables of the environment have no effect. The purposes are:
+//   - management: the provider's role in its own databases
+//   - managerInTenant: the provider's role in the database of a tenant
+//   - login: a tenant's role, directly at the server
+//   - application: a tenant's role at Config.Endpoint
 func (i *Instance) connConfig(p purpose, user Credential, database string) (*pgx.ConnConfig, error) {
 	cc, err := pgx.ParseConfig("host=localhost port=5432 user=none password=none dbname=postgres sslmode=disable sslnegotiation=postgres target_session_attrs=any")
 	if err != nil {
@@ -254,5 +255,4 @@ func (c Config) setAddress(cc *pgx.ConnConfig) {
 	}
 }
 
-// milliseconds returns the value of a timeout parameter.
 func milliseconds(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }

@@ -15,7 +15,8 @@ import (
 
 // This file reads (Inspect) and changes (EnsureContent) the schemas and extensions inside a database.
 // Its owner, the tenant, is not trusted: the management role must never run a function of the tenant.
-// After these two functions come their steps for schemas, and then those for extensions.
+// The management role is the provider's own. The second login is a member of the owner role, and
+// alternates with it in password rotations.
 
 // A ContentSpec has the schemas and extensions that a database must contain.
 type ContentSpec struct {
@@ -44,8 +45,7 @@ type ExtensionSpec struct {
 	Name string
 	// Schema is by default the one that the extension requires, or else public.
 	Schema string
-	// Version is by default that of the server for a new extension, and the current one for an
-	// installed extension.
+	// Version is optional. Without it, a new extension gets the server's default and is not updated.
 	Version string
 }
 
@@ -61,8 +61,7 @@ func (e Extension) Satisfies(x ExtensionSpec) bool {
 	return e.Name == x.Name && (x.Version == "" || x.Version == e.Version) && (x.Schema == "" || x.Schema == e.Schema)
 }
 
-// An ExtensionResult is the state of an extension after EnsureContent. Err is nil if it matches
-// the spec.
+// An ExtensionResult is an extension after EnsureContent. Err is nil if it matches the spec.
 type ExtensionResult struct {
 	Extension
 	Err error
@@ -111,8 +110,7 @@ func (i *Instance) Inspect(ctx context.Context, user Credential, n Names, spec C
 //
 // The scripts of extensions can call functions that the tenant created. So they run with the
 // privileges of the owner role. SET ROLE from a role with more privileges is not safe, because such a
-// function can call RESET ROLE. An administrator must install extensions that the owner cannot
-// install.
+// function can call RESET ROLE. Extensions that need more privileges are left to an administrator.
 func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password string, spec ContentSpec) (out ContentResult, err error) {
 	f, err := i.factsForChange(ctx, r)
 	if err != nil {
@@ -121,16 +119,19 @@ func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password st
 	if err := f.checkOwned(r, KindDatabase, KindRole); err != nil {
 		return out, err
 	}
-	owner := r.Role
+	owner := r.Role // r.Role logs in. If it is the second login, another role owns the database.
 	if f.Database != nil {
 		owner = f.Database.Owner
 	}
 
-	var firstLogin time.Time // asUser can retry. All attempts share one deadline.
+	var deadline time.Time // asUser can retry. All attempts share the deadline of the first one.
+	loggedIn := false
 	sessionErr := i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) (err error) {
-		firstLogin = cmp.Or(firstLogin, time.Now())
+		if !loggedIn {
+			loggedIn, deadline = true, time.Now().Add(extensionsTimeout)
+		}
 		// A function of the tenant can catch the statement timeout. So the client has a deadline, too.
-		ctx, cancel := context.WithDeadline(ctx, firstLogin.Add(extensionsTimeout))
+		ctx, cancel := context.WithDeadline(ctx, deadline)
 		defer cancel()
 		if out.SchemaErr = s.setRole(ctx, owner); out.SchemaErr != nil {
 			return out.SchemaErr
@@ -143,10 +144,10 @@ func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password st
 		return err
 	})
 	atLimit := errors.Is(sessionErr, ErrLoginAtLimit) // The server checks the password before the limit.
-	if passwordProven := !firstLogin.IsZero() || atLimit; !passwordProven {
+	if passwordProven := loggedIn || atLimit; !passwordProven {
 		return out, sessionErr
 	}
-	// Any other error goes into the results of the content that it prevented.
+	// The login worked. So sessionErr is reported for the extensions or schemas that it prevented.
 	if sessionErr != nil && len(spec.Extensions) > 0 {
 		out.Extensions = []ExtensionResult{{Err: sessionErr}}
 	}
@@ -268,8 +269,8 @@ func (i *Instance) AvailableExtensions(ctx context.Context, specs []ExtensionSpe
 // ensureExtensions returns the result of each extension, or an error if the remaining extensions must
 // wait for the next reconcile.
 //
-// Functions of the tenant can change what the session reads after the script of an extension. That
-// only affects what the tenant sees, until another session verifies the extensions.
+// The script of an extension can run functions of the tenant, which can falsify what this session reads
+// afterwards. That only affects the tenant's own status, until a new session verifies the extensions.
 func (s *session) ensureExtensions(ctx context.Context, specs []ExtensionSpec) ([]ExtensionResult, error) {
 	installed, err := s.installedExtensions(ctx)
 	if err != nil {
@@ -298,8 +299,8 @@ func (s *session) ensureExtensions(ctx context.Context, specs []ExtensionSpec) (
 // stopsExtensions reports whether the remaining extensions must wait for the next reconcile: the
 // error is not about one extension, or is a timeout.
 func stopsExtensions(err error) bool {
-	// A duplicate object is usually a race. Here the script of the extension conflicts with an object
-	// of the tenant.
+	// isRetryable counts a duplicate object as a race. Here it is a lasting conflict between the script
+	// of one extension and an object of the tenant.
 	race := isRetryable(err) && !hasCode(err, pgerrcode.DuplicateObject)
 	return race || errors.Is(err, ErrUnreachable) || hasCode(err, pgerrcode.LockNotAvailable, pgerrcode.QueryCanceled)
 }
@@ -308,14 +309,19 @@ func stopsExtensions(err error) bool {
 func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current Extension) error {
 	// Without a schema, PostgreSQL would use pg_catalog, the first schema of the search path.
 	schema := cmp.Or(x.Schema, "public")
-	if err := cmp.Or(validateName("extension", x.Name), validateName("schema", schema)); err != nil || current.Satisfies(x) {
+	if err := cmp.Or(validateName("extension", x.Name), validateName("schema", schema)); err != nil {
 		return err
 	}
-	op := OpMoveExtension // The first statement that is needed. A move can also follow an update.
-	if current.Name == "" {
+	var op Op // The first statement that is needed. A move can also follow an update.
+	switch {
+	case current.Satisfies(x):
+		return nil
+	case current.Name == "":
 		op = OpCreateExtension
-	} else if x.Version != "" && x.Version != current.Version {
+	case x.Version != "" && x.Version != current.Version:
 		op = OpUpdateExtension
+	default:
+		op = OpMoveExtension
 	}
 	fixedSchema, err := s.checkExtension(ctx, op, x, current)
 	if err != nil {
@@ -339,8 +345,7 @@ func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current 
 	return err
 }
 
-// checkExtensionSQL takes the name ($1), desired version ($2), installed version ($3) and schema
-// ($4) of an extension.
+// checkExtensionSQL takes the name $1, desired version $2, installed version $3 and schema $4.
 const checkExtensionSQL = `SELECT e.name IS NOT NULL AS available, v.schema IS NOT NULL AS fixed_schema,
 	$2 = '' OR v.version IS NOT NULL AS has_version,
 	CASE WHEN $2 IN ('', $3) OR $3 = '' OR e.name IS NULL THEN true

@@ -51,8 +51,7 @@ func (i *Instance) EnsureDatabase(ctx context.Context, r Reservation, spec Datab
 		if f.Role == nil {
 			return errorf(ErrNotFound, "cannot create database %q: its owner, role %q, does not exist", r.Database, r.Role)
 		}
-		// The management role must be a member of the owner role.
-		if err := s.joinRole(ctx, f); err != nil {
+		if err := s.joinRole(ctx, f); err != nil { // The provider's role must be a member of the owner role.
 			return err
 		}
 		if f.Database == nil {
@@ -60,7 +59,8 @@ func (i *Instance) EnsureDatabase(ctx context.Context, r Reservation, spec Datab
 				return err
 			}
 		}
-		// The registry row gets the OID. It keeps the identity of the server that created the database.
+		// The registry row gets the OID, and the server's system identifier. A database that was already
+		// registered keeps its recorded identifier, which later reveals a replaced server.
 		row := *f.DatabaseRow
 		if row.ServerIdentity == "" || row.OID == 0 {
 			row.ServerIdentity = s.identity
@@ -95,12 +95,14 @@ func (d DatabaseSpec) clauses() string {
 // locale. It does not write.
 func (i *Instance) CheckDatabase(ctx context.Context, name string, spec DatabaseSpec) error {
 	return i.read(ctx, func(s *session) error {
-		defaults := spec.Locale == "" && cmp.Or(spec.Encoding, "UTF8") == "UTF8"
-		if err := s.checkTemplate(ctx, spec.Template); err != nil || defaults {
+		if err := s.checkTemplate(ctx, spec.Template); err != nil {
 			return err
 		}
-		// No catalog has all locales of the server. This is a dry run: the server checks the clauses
-		// before it finds that the database of this session exists.
+		if spec.Locale == "" && (spec.Encoding == "" || spec.Encoding == "UTF8") {
+			return nil
+		}
+		// No catalog lists all locales, so this is a dry run with the name of a database that exists.
+		// The server checks the clauses before the name: "duplicate database" means that they are valid.
 		err := s.call(ctx, OpCreateDatabase, name, "CREATE DATABASE "+ident(s.database)+" "+spec.clauses())
 		if hasCode(err, pgerrcode.DuplicateDatabase) {
 			return nil

@@ -18,7 +18,8 @@ import (
 // maxMessageBytes is the length at which messages of the server are cut.
 const maxMessageBytes = 512
 
-// groupHint explains a lockout. The management role is a member of each tenant's role, and so of its groups.
+// groupHint explains why the provider's own role may be locked out. It is a member of each tenant's role,
+// and so of that role's groups. If one of them cannot log in with a password, neither can the provider.
 const groupHint = ". If a tenant's role has joined a group that cannot use passwords, such as rds_iam, revoke that membership: see kubectl terdut doctor"
 
 // Classes of errors, for errors.Is. An error can be in several classes.
@@ -67,18 +68,12 @@ var sqlStates = map[error][]string{
 // An Error is the error of an operation. It is safe to show: it contains no statement, parameter,
 // credential or connection string.
 type Error struct {
-	// Op is empty if Message says everything.
-	Op Op
-	// Subject is usually the name of an object.
-	Subject string
-	// Address is the host and port of the server.
-	Address string
-	// Code is the SQLSTATE, or empty if the server did not answer.
-	Code string
-	// Message is from the server or from this package.
-	Message string
-	// Privilege is the missing privilege of an ErrInsufficientPrivilege.
-	Privilege string
+	Op        Op     // Empty if Message says everything.
+	Subject   string // Usually the name of an object.
+	Address   string // The host and port of the server.
+	Code      string // The SQLSTATE, or empty if the server did not answer.
+	Message   string // From the server or from this package.
+	Privilege string // The missing privilege of an ErrInsufficientPrivilege.
 
 	class error // A class that does not follow from Code, or nil.
 	cause error // An error of package context, or nil.
@@ -155,7 +150,8 @@ func (i *Instance) wrap(op Op, subject string, err error) error {
 		switch {
 		case pg.Code == pgerrcode.InvalidAuthorizationSpecification:
 			e.Message += "; " + cmp.Or(loginHints[pg.Routine], "check pg_hba.conf and that the role has LOGIN")
-			if op == OpConnect && pg.Routine != "InitializeSessionUserId" {
+			missingOrNoLogin := pg.Routine == "InitializeSessionUserId"
+			if op == OpConnect && !missingOrNoLogin { // OpConnect is for the provider's role, and OpLogin for a tenant's.
 				e.Message += groupHint
 			}
 		case pg.Code == pgerrcode.InsufficientPrivilege:
@@ -175,8 +171,8 @@ func (i *Instance) wrap(op Op, subject string, err error) error {
 }
 
 // limitRoutines are the functions of the server that check the connection limits of a role and a
-// database. Both run after the authentication. The server translates its messages, so they cannot
-// be compared.
+// database. Both run after the authentication, so the password was correct. wrap compares function
+// names, because the server translates its messages.
 var limitRoutines = []string{"InitializeSessionUserId", "CheckMyDatabase"}
 
 // loginHints has the next step after a rejected login, by the function of the server that rejected

@@ -15,10 +15,9 @@ import (
 
 // This file has the Facts of a database and its roles: their types, what follows from them, and at the
 // end how Observe reads them. They come from the system catalogs and from the registry, the table in
-// which the provider records owners.
+// which the provider records owners. The management role is the provider's own role.
 
-// MaxNameBytes is the maximum length of a name in bytes. PostgreSQL truncates longer names without
-// an error.
+// MaxNameBytes is the maximum length of a name. PostgreSQL silently truncates longer names.
 const MaxNameBytes = 63
 
 // Names are those of a database and its owner role.
@@ -96,8 +95,8 @@ type RoleFacts struct {
 	// Privileges are those that the role of a tenant must not have: SUPERUSER, CREATEDB,
 	// CREATEROLE, REPLICATION and BYPASSRLS.
 	Privileges []string
-	// SessionsActAsOwner is true for the owner role, and for a second login whose sessions act as
-	// the owner role with the same settings.
+	// SessionsActAsOwner is always true for Names.Role. It is true for Names.Second if its sessions
+	// switch to the owner role at login, and have the same settings.
 	SessionsActAsOwner bool
 	// MemberOfOwner is true if the owner role of the database was granted to the role, directly or not.
 	MemberOfOwner bool
@@ -141,12 +140,12 @@ type Facts struct {
 	// ManagerIsMember is true if the management role has the privileges of the role and can use
 	// SET ROLE. On PostgreSQL 15 it must also have ADMIN OPTION.
 	ManagerIsMember bool
-	// Second has the facts of the second login, as if it was the owner role. It is nil if the names
-	// have none.
+	// Second is nil without Names.Second. Its Role and RoleRow are those of the second login.
 	Second *Facts
 
-	names                         Names
-	protectedRole, systemDatabase bool // No owner can adopt these.
+	names          Names
+	protectedRole  bool // The role has special privileges, or is unrelated to the database.
+	systemDatabase bool // PostgreSQL or the provider uses a database with this name.
 }
 
 // Retained reports whether the previous owner of the database or of a role retained it.
@@ -169,7 +168,8 @@ func (f *Facts) HasOldPassword() bool {
 	return f.Imported() && f.Role.HasAccess() && f.Role.OID == f.Database.OwnerOID && neverProven
 }
 
-// ProvenRole returns the role that has last logged in with a version of the password, or "". The facts can be nil.
+// ProvenRole returns the role, owner or second login, whose last verified password has this version.
+// It returns "" if there is none, or if f is nil.
 func (f *Facts) ProvenRole(credentialVersion string) string {
 	for ; f != nil; f = f.Second {
 		if f.RoleRow != nil && f.RoleRow.CredentialVersion == credentialVersion {
@@ -203,8 +203,7 @@ func (f *Facts) DatabaseDrift(d DatabaseSpec) []string {
 	return names
 }
 
-// RoleDrift returns the names of the attributes that differ from the spec. It returns nil if the
-// role does not exist.
+// RoleDrift names the attributes that differ from the spec. It returns nil for a missing role.
 func (f *Facts) RoleDrift(spec RoleSpec) []string {
 	if f.Role == nil {
 		return nil
@@ -312,13 +311,17 @@ const lockRows, noLock = true, false
 // until the end of the transaction, and the registry must exist.
 func (s *session) facts(ctx context.Context, n Names, lock bool) (*Facts, error) {
 	registered, err := s.registryRows(ctx, n, lock)
-	if err != nil && (lock || !errors.Is(err, errNoRegistry)) {
+	noRegistryYet := !lock && errors.Is(err, errNoRegistry)
+	if err != nil && !noRegistryYet {
 		return nil, err
 	}
 	all, err := collect(ctx, s, n.Database, factsSQL, []any{n.Roles(), n.Database, s.setOption()},
 		func(row pgx.CollectableRow) (*Facts, error) { return s.scanFacts(row, n, registered) })
-	if err != nil || len(all) != len(n.Roles()) {
-		return nil, cmp.Or(err, errorf(ErrUntrusted, "cannot read facts of %q: the answer of the server is invalid", n.Database))
+	if err != nil {
+		return nil, err
+	}
+	if len(all) != len(n.Roles()) {
+		return nil, errorf(ErrUntrusted, "cannot read facts of %q: the answer of the server is invalid", n.Database)
 	}
 	f := all[0]
 	if n.Second != "" {

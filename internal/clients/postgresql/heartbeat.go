@@ -10,8 +10,7 @@ const (
 	HeartbeatInterval = time.Minute
 	// CheckCopy caches its result for these durations.
 	successTTL, refusalTTL = 3 * HeartbeatInterval, 30 * time.Second
-	// silentBeats is how many times a process must read an unchanged heartbeat before it writes its
-	// own.
+	// silentBeats is how often a process must read an unchanged heartbeat before it writes its own.
 	silentBeats = 2
 )
 
@@ -43,12 +42,12 @@ func restoredCopyError(other heartbeatRow) error {
 // A heartbeatMonitor is what this process knows about the heartbeat.
 type heartbeatMonitor struct {
 	lock   chan struct{} // A semaphore for the other fields.
-	stored Heartbeat
-	// seen is the last heartbeat that Beat found or wrote. It is known even if another client has
-	// reverted the status of the config. repeats counts the beats in which no other process has
-	// changed seen.
-	seen    time.Time
-	repeats int
+	stored Heartbeat     // From the provider config. Beat updates it.
+	// seen is the last heartbeat that Beat found or wrote in the registry. So this process recognises
+	// it even if another client reverts the status of the provider config.
+	seen time.Time
+	// quietBeats counts the calls of Beat since another process last changed the heartbeat.
+	quietBeats int
 	// refusal is the cached result of CheckCopy.
 	refusal error
 	expiry  time.Time
@@ -57,30 +56,32 @@ type heartbeatMonitor struct {
 type heartbeatState int
 
 const (
-	inSync      heartbeatState = iota
-	storeBehind                // The provider config must store the heartbeat of the registry first.
+	inSync       heartbeatState = iota
+	configBehind                // The provider config must store the heartbeat of the registry first.
 	restoredCopy
 )
 
-// state compares the registry with the stored heartbeat. The first matching line applies:
+// state compares the registry with the stored heartbeat. takeOver is the time in the adoption
+// Original/<time>, with which an administrator confirms that the original cluster is gone.
+// The first matching line applies:
 //
 //	the heartbeat in the registry is          state          Beat
 //	Last, or older (a restored registry)      inSync         writes Next
-//	Next, or known to this process            storeBehind    returns it as Last
+//	Next, or known to this process            configBehind   returns it as Last
 //	of an active cluster                      restoredCopy   fails
-//	unknown, and the config has none          storeBehind    returns it as Last
-//	older than the adoption Original/<time>   storeBehind    returns it as Last
+//	unknown, and the config has none          configBehind   returns it as Last
+//	not written after takeOver                configBehind   returns it as Last
 //	of an inactive cluster                    restoredCopy   fails
 func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeatState {
 	switch {
 	case !row.beat.After(m.stored.Last):
 		return inSync
 	case row.beat.Equal(m.stored.Next), row.beat.Equal(m.seen):
-		return storeBehind
+		return configBehind
 	case row.active:
 		return restoredCopy
 	case m.stored.Next.IsZero(), !row.writtenAt.After(takeOver):
-		return storeBehind
+		return configBehind
 	default:
 		return restoredCopy
 	}
@@ -96,20 +97,23 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 	}
 	defer func() { <-m.lock }()
 	m.stored = stored
-	state, inRegistry, proposed, err := i.readHeartbeat(ctx)
-	if err != nil || proposed.IsZero() { // Without a registry, nothing is proposed.
+	state, inRegistry, proposed, err := i.refreshHeartbeat(ctx)
+	if err != nil {
 		return stored, err
 	}
-	m.repeats++
-	if !inRegistry.Equal(m.seen) {
-		m.seen, m.repeats = inRegistry, 0
+	if proposed.IsZero() { // There is no registry yet.
+		return stored, nil
 	}
-	if state == storeBehind {
+	m.quietBeats++
+	if !inRegistry.Equal(m.seen) {
+		m.seen, m.quietBeats = inRegistry, 0
+	}
+	if state == configBehind {
 		return Heartbeat{Last: inRegistry, Next: proposed}, nil
 	}
-	// A process waits after its start, and after a write of another one. If it is a copy with a recent
-	// backup, the original writes its next heartbeat meanwhile. So the copy is refused, and not the original.
-	if m.repeats < silentBeats {
+	// Do not write right after a start, or after another process wrote. A copy from a recent backup can
+	// be in sync. If it wrote first, the original would be refused. So it gives the original time to write.
+	if m.quietBeats < silentBeats {
 		return stored, nil
 	}
 	written := false
@@ -143,7 +147,7 @@ func (i *Instance) CheckCopy(ctx context.Context) error {
 	if time.Now().Before(m.expiry) {
 		return m.refusal
 	}
-	_, _, _, err := i.readHeartbeat(ctx) //nolint:dogsled // Only the refusal matters.
+	_, _, _, err := i.refreshHeartbeat(ctx) //nolint:dogsled // Only the refusal matters.
 	return err
 }
 
@@ -154,9 +158,9 @@ const heartbeatSQL = `SELECT coalesce(max(beat), 'epoch'), coalesce(max(updated_
 	greatest(clock_timestamp(), max(beat), $2::timestamptz) + (1 + random() * 1000000) * interval '1 microsecond'
 	FROM ` + heartbeatTable + ` WHERE config = $1`
 
-// readHeartbeat returns the state, the heartbeat in the registry, and a proposal for a later one. Without
-// a registry, both are zero. It caches the result for CheckCopy.
-func (i *Instance) readHeartbeat(ctx context.Context) (state heartbeatState, inRegistry, proposed time.Time, err error) {
+// refreshHeartbeat returns the state, the heartbeat in the registry, and a proposal for a later one.
+// Without a registry, both times are zero. The state restoredCopy is also an error, which it caches for CheckCopy.
+func (i *Instance) refreshHeartbeat(ctx context.Context) (state heartbeatState, inRegistry, proposed time.Time, err error) {
 	m, row := &i.heartbeat, heartbeatRow{}
 	err = i.ifRegistry(ctx, func(s *session) error {
 		return s.scan(ctx, s.database, heartbeatSQL, []any{i.cfg.UID, m.stored.Next}, &row.beat, &row.writtenAt, &row.active, &proposed)

@@ -18,14 +18,15 @@ type ImportCheck struct {
 	Problems []string
 }
 
-// importCheckSQL takes a database $1 and the management role $2. That role joins the owner role o, so
-// rds_iam would disable its password. Before PostgreSQL 16, CREATEROLE is enough to manage any role.
+// importCheckSQL takes a database $1 and the management role $2, which is the provider's own role. o is
+// the owner role. Before PostgreSQL 16, CREATEROLE is enough to manage any role. rds_iam counts as a
+// privileged group: $2 will become a member of o, and members of rds_iam cannot log in with a password.
 const importCheckSQL = `SELECT o.rolname, o.rolsuper OR o.rolname IN ($2::name, 'postgres') AS administrator,
 	d.datistemplate OR NOT d.datallowconn AS closed,
 	pg_has_role($2::name, o.oid, 'MEMBER WITH ADMIN OPTION') OR current_setting('server_version_num')::int < 160000 AS manageable,
 	has_database_privilege($2::name, d.oid, 'CONNECT') AS connects,
 	concat_ws(' ', CASE WHEN o.rolcreatedb THEN 'NOCREATEDB' END, CASE WHEN o.rolcreaterole THEN 'NOCREATEROLE' END,
-		CASE WHEN o.rolreplication THEN 'NOREPLICATION' END, CASE WHEN o.rolbypassrls THEN 'NOBYPASSRLS' END) AS clauses, -- They remove its privileges.
+		CASE WHEN o.rolreplication THEN 'NOREPLICATION' END, CASE WHEN o.rolbypassrls THEN 'NOBYPASSRLS' END) AS removals,
 	ARRAY(SELECT datname::text FROM pg_database WHERE datdba = o.oid AND oid <> d.oid ORDER BY 1) AS other_databases,
 	ARRAY(SELECT DISTINCT quote_ident(pg_get_userbyid(m.roleid)) FROM pg_auth_members m JOIN pg_roles r ON pg_has_role(m.roleid, r.oid, 'MEMBER')
 		WHERE m.member = o.oid AND (r.rolsuper OR r.rolcreatedb OR r.rolcreaterole OR r.rolreplication OR r.rolbypassrls
@@ -38,16 +39,19 @@ func (i *Instance) CheckImport(ctx context.Context, database, manager string) (*
 	var (
 		c                                           ImportCheck
 		administrator, closed, manageable, connects bool
-		clauses                                     string
+		removals                                    string // Clauses of ALTER ROLE that remove special privileges.
 		databases, groups                           []string
 	)
 	manager = cmp.Or(manager, i.cfg.Username)
 	err := i.read(ctx, func(s *session) error {
 		return s.scan(ctx, database, importCheckSQL, []any{database, manager},
-			&c.Owner, &administrator, &closed, &manageable, &connects, &clauses, &databases, &groups)
+			&c.Owner, &administrator, &closed, &manageable, &connects, &removals, &databases, &groups)
 	})
-	if err != nil || c.Owner == "" {
-		return nil, cmp.Or(err, errorf(ErrNotFound, "database %q does not exist", database))
+	if err != nil {
+		return nil, err
+	}
+	if c.Owner == "" {
+		return nil, errorf(ErrNotFound, "database %q does not exist", database)
 	}
 	add := func(found bool, format string, args ...any) {
 		if found {
@@ -59,10 +63,10 @@ func (i *Instance) CheckImport(ctx context.Context, database, manager string) (*
 	add(administrator, "its owner %s is a superuser or administers the server: %s", owner, newOwner)
 	add(!administrator && len(databases) > 0, "its owner %s also owns the databases %q: %s", owner, databases, newOwner)
 	if len(c.Problems) > 0 {
-		return &c, nil // The other solutions must not be applied to this role.
+		return &c, nil // The advice below would change a role that is also used elsewhere.
 	}
 	add(closed, "it is a template or allows no connections: run ALTER DATABASE %s IS_TEMPLATE false ALLOW_CONNECTIONS true", ident(database))
-	add(clauses != "", "its owner has privileges for the whole server: if no application needs them, run ALTER ROLE %s %s", owner, clauses)
+	add(removals != "", "its owner has privileges for the whole server: if no application needs them, run ALTER ROLE %s %s", owner, removals)
 	add(len(groups) > 0, "its owner is a member of privileged roles: if no application needs them, run REVOKE %s FROM %s", strings.Join(groups, ", "), owner)
 	add(!manageable, "the management role cannot manage its owner: run GRANT %s TO %s WITH ADMIN OPTION", owner, ident(manager))
 	add(manageable && !connects, "the management role cannot inspect it: run GRANT CONNECT ON DATABASE %s TO %s", ident(database), ident(manager))
@@ -89,7 +93,8 @@ type RoleUse struct {
 }
 
 // roleUsesSQL selects RoleUses, without the management role $1. pg_shdepend has no rows for the
-// first superuser, whose OID is 10, so its tables are counted separately. Those of users start at OID 16384. The grantee 0 is PUBLIC.
+// first superuser (OID 10), so its tables are counted in pg_class, without the system's (OID below 16384).
+// The grantee 0 is PUBLIC.
 const roleUsesSQL = `SELECT r.rolname,
 	CASE WHEN NOT r.rolcanlogin THEN 'no LOGIN' WHEN r.oid = d.datdba THEN 'as the owner' WHEN r.rolsuper THEN 'as a superuser'
 		WHEN pg_has_role(r.oid, d.datdba, 'USAGE') THEN 'as a member of the owner'

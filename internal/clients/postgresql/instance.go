@@ -18,15 +18,12 @@ import (
 )
 
 const (
-	// idleTimeout is how long a connection can stay unused.
-	idleTimeout = 5 * time.Minute
-	// closeTimeout is the time to wait until a connection is closed.
+	idleTimeout  = 5 * time.Minute
 	closeTimeout = 5 * time.Second
 	// interruptGrace is the time that the server has to close an interrupted connection.
 	interruptGrace = time.Second
 
-	// Statements that fail because of a concurrent change are retried with an exponential backoff
-	// and jitter.
+	// Statements that fail because of a concurrent change are retried with exponential backoff.
 	maxAttempts  = 8
 	firstBackoff = 20 * time.Millisecond
 )
@@ -45,17 +42,17 @@ const (
 
 // An Instance is a server with the credentials of the management role, and a pool of connections.
 // It is safe for concurrent use. Each operation calls run, which acquires a session from the pool,
-// retries after races, and releases the session. Each open connection is either idle or has a slot.
+// retries after races, and releases the session. Only a session in use holds a slot of a semaphore.
 type Instance struct {
 	cfg Config
 	tls *tls.Config
-	// slots are semaphores for the sessions in use. Management sessions have half of the
-	// connections, so that logins do not evict them: a new connection is expensive for the server.
+	// slots has two semaphores, each with half of the connections: one for management, and one that the
+	// other purposes share. So logins do not evict management sessions, which are expensive to open.
 	slots [purposes]chan struct{}
 
 	mu     sync.Mutex
 	idle   []*session // Sorted by idleSince.
-	open   int
+	open   int        // Idle sessions and those in use.
 	closed bool
 
 	registryLock   chan struct{} // A semaphore for the creation of the registry.
@@ -151,7 +148,8 @@ func (i *Instance) run(ctx context.Context, p purpose, user Credential, database
 		reused := !s.idleSince.IsZero()
 		stale := reused && (disconnected || errors.Is(err, ErrReadOnly))
 		i.release(s)
-		if retry := stale || isRetryable(err); !retry || ctx.Err() != nil || attempt == maxAttempts {
+		retry := (stale || isRetryable(err)) && ctx.Err() == nil && attempt < maxAttempts
+		if !retry {
 			return err
 		}
 		if stale {
@@ -206,8 +204,8 @@ func (i *Instance) acquireSemaphore(ctx context.Context, semaphore chan<- struct
 	}
 }
 
-// take returns an idle session to reuse, or counts a new one. At the maximum, it evicts an idle
-// session, which the caller must close. There always is one, because the caller has a free slot.
+// take returns an idle session to reuse, or makes room for a new one. At MaxConnections, it evicts an idle
+// session, which the caller must close. One is always idle then, because the caller's slot has no connection.
 func (i *Instance) take(p purpose, database string) (reuse, evicted *session) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -237,19 +235,21 @@ func (i *Instance) popIdle(age time.Duration) (s *session) {
 func (i *Instance) release(s *session) {
 	// A read-only session is not reused: it would stay read-only after a failover, or a reset of that setting.
 	healthy := !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed() && !s.server().ReadOnly
-	toClose := s
+	var toClose *session // It keeps the caller's slot until it is closed.
 	i.mu.Lock()
 	if s.purpose == management && healthy && !i.closed {
 		s.idleSince = time.Now()
 		i.idle = append(i.idle, s)
-		toClose = i.popIdle(idleTimeout) // If one has timed out, it takes over the slot of s until it is closed.
+		toClose = i.popIdle(idleTimeout) // Nil unless another session has timed out.
+	} else {
+		toClose = s
 	}
 	i.mu.Unlock()
 	switch {
-	case toClose == nil: // In the other cases, discard returns the slot.
+	case toClose == nil:
 		<-i.slots[management]
-	case toClose.conn.IsClosed():
-		go i.discard(toClose) // The connection was interrupted, and the context of the caller has ended.
+	case toClose.conn.IsClosed(): // It was interrupted, so the caller has no time left to wait for the server.
+		go i.discard(toClose)
 	default:
 		i.discard(toClose)
 	}
@@ -270,6 +270,7 @@ func (i *Instance) closeIdle() {
 	}
 }
 
+// discard closes a session and returns its slot.
 func (i *Instance) discard(s *session) {
 	s.close()
 	i.free(s.purpose)

@@ -16,31 +16,36 @@ type Options struct {
 	// Settings have names in lower case.
 	Settings     map[string]string
 	ConnectRoles []string
-	// Applied are those that the provider has set before. It removes the ones that are no longer desired.
-	Applied OptionNames
+	// PreviouslyApplied is OptionFacts.Applied of the last reconcile. The provider removes those of
+	// its options that are no longer desired.
+	PreviouslyApplied OptionNames
 }
 
 // OptionNames are sorted names of settings and roles.
 type OptionNames struct{ Settings, ConnectRoles []string }
 
-// OptionFacts say which Options the database has (Applied), and which must change (Drift).
+// OptionFacts are the result of comparing a database with its Options.
 type OptionFacts struct {
-	Applied, Drift OptionNames
+	// Applied are the provider's options that the database has now. The caller stores them.
+	Applied OptionNames
+	// Drift are the options that must be set or removed.
+	Drift OptionNames
 
-	// allowed are the settings that the provider may change.
-	allowed []string
+	changeableSettings []string
 }
 
 const (
-	// databaseSettingsSQL selects the value that a database ($1) has for each setting ($2), or null.
-	// It omits settings that the owner cannot change, because the management role can have more
-	// privileges. It omits a value that is too long for the answer.
+	// databaseSettingsSQL selects a row for each setting in $2 that any user can change. The provider's
+	// role may be able to change more, but a tenant must not gain that privilege. There is no row for
+	// local_preload_libraries, because a missing library makes logins fail.
+	// The value is null if database $1 does not have the setting, or if it has 4096 bytes or more.
 	databaseSettingsSQL = `SELECT lower(p.name), (SELECT ` + settingValueSQL + `
 		FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) c
 		WHERE datname = $1 AND setrole = 0 AND split_part(c, '=', 1) = p.name AND octet_length(c) < 4096)
 	FROM pg_settings p WHERE lower(p.name) = ANY ($2) AND p.context = 'user' AND p.name <> 'local_preload_libraries'`
-	// connectRolesSQL selects whether the owner of a database ($1) has granted CONNECT to each role
-	// ($2). It omits registered roles, because a tenant can take the name of a role that is missing.
+	// connectRolesSQL selects whether the owner of database $1 has granted CONNECT to each role in $2.
+	// There is no row for a role that the provider manages. Otherwise a tenant could create a role
+	// with a listed name that does not exist yet, and get CONNECT on the databases of others.
 	connectRolesSQL = `SELECT rolname::text, EXISTS (SELECT FROM pg_database, aclexplode(datacl) a
 		WHERE datname = $1 AND a.grantee = r.oid AND a.grantor = datdba AND a.privilege_type = 'CONNECT')
 	FROM pg_roles r WHERE rolname::text = ANY ($2) AND NOT EXISTS (SELECT FROM ` + registryTable + ` WHERE kind = 'role' AND name = rolname)`
@@ -56,7 +61,7 @@ func (i *Instance) ObserveOptions(ctx context.Context, database string, o Option
 }
 
 func (s *session) optionFacts(ctx context.Context, database string, o Options) (*OptionFacts, error) {
-	canConnect, err := collectMap[bool](ctx, s, database, connectRolesSQL, database, slices.Concat(o.ConnectRoles, o.Applied.ConnectRoles))
+	canConnect, err := collectMap[bool](ctx, s, database, connectRolesSQL, database, slices.Concat(o.ConnectRoles, o.PreviouslyApplied.ConnectRoles))
 	if err != nil {
 		return nil, err
 	}
@@ -65,26 +70,28 @@ func (s *session) optionFacts(ctx context.Context, database string, o Options) (
 		if canConnect[role] {
 			f.Applied.ConnectRoles = append(f.Applied.ConnectRoles, role)
 		}
-		if canConnect[role] != slices.Contains(o.ConnectRoles, role) {
+		if desired := slices.Contains(o.ConnectRoles, role); canConnect[role] != desired {
 			f.Drift.ConnectRoles = append(f.Drift.ConnectRoles, role)
 		}
 	}
-	names := slices.AppendSeq(slices.Clone(o.Applied.Settings), maps.Keys(o.Settings))
+	names := slices.AppendSeq(slices.Clone(o.PreviouslyApplied.Settings), maps.Keys(o.Settings))
 	slices.Sort(names)
 	values, err := collectMap[*string](ctx, s, database, databaseSettingsSQL, database, names)
 	if err != nil {
 		return nil, err
 	}
-	f.allowed = slices.Collect(maps.Keys(values))
+	f.changeableSettings = slices.Collect(maps.Keys(values))
 	for _, name := range slices.Compact(names) {
 		want, desired := o.Settings[name]
 		isSet := values[name] != nil
 		matches := desired && isSet && settingLiteral(name, *values[name]) == settingLiteral(name, want)
-		// A setting that the provider has applied stays in Applied, so that it can be reset later.
-		if matches || isSet && slices.Contains(o.Applied.Settings, name) {
+		// A setting with another value stays in Applied. Otherwise the provider would forget to reset it.
+		stillApplied := isSet && slices.Contains(o.PreviouslyApplied.Settings, name)
+		if matches || stillApplied {
 			f.Applied.Settings = append(f.Applied.Settings, name)
 		}
-		if !matches && (desired || isSet) {
+		mustSet, mustReset := desired && !matches, !desired && isSet
+		if mustSet || mustReset {
 			f.Drift.Settings = append(f.Drift.Settings, name)
 		}
 	}
@@ -93,8 +100,8 @@ func (s *session) optionFacts(ctx context.Context, database string, o Options) (
 
 // EnsureOptions changes the options that differ. An invalid setting does not prevent the others.
 func (i *Instance) EnsureOptions(ctx context.Context, r Reservation, o Options) error {
-	return i.changeDatabase(ctx, r, func(s *session, owned *Facts) error {
-		if err := owned.checkOwned(r, KindDatabase); err != nil {
+	return i.changeDatabase(ctx, r, func(s *session, facts *Facts) error {
+		if err := facts.checkOwned(r, KindDatabase); err != nil {
 			return err
 		}
 		f, err := s.optionFacts(ctx, r.Database, o)
@@ -117,7 +124,7 @@ func (i *Instance) EnsureOptions(ctx context.Context, r Reservation, o Options) 
 func (s *session) applySettings(ctx context.Context, database string, settings map[string]string, f *OptionFacts) error {
 	var invalid []error
 	for _, name := range f.Drift.Settings {
-		if !slices.Contains(f.allowed, name) {
+		if !slices.Contains(f.changeableSettings, name) {
 			invalid = append(invalid, errorf(ErrInvalidOption, "setting %q is unknown, or needs more privileges than the owner has: correct or remove it", name))
 			continue
 		}
@@ -126,10 +133,11 @@ func (s *session) applySettings(ctx context.Context, database string, settings m
 			clause = " SET " + ident(name) + " TO " + settingLiteral(name, value)
 		}
 		err := asInvalidOption(s.exec(ctx, OpAlterDatabase, database, "ALTER DATABASE "+ident(database)+clause))
-		if err != nil && !errors.Is(err, ErrInvalidOption) {
+		if errors.Is(err, ErrInvalidOption) {
+			invalid = append(invalid, err)
+		} else if err != nil {
 			return err
 		}
-		invalid = append(invalid, err)
 	}
 	return errors.Join(invalid...)
 }

@@ -11,16 +11,15 @@ import (
 // an object. It compares the object on the server with its row in the registry, the table in which
 // the provider records owners. The entry point is Facts.Check.
 
-// An Owner is the owner of a role or database in the registry.
+// An Owner is the Kubernetes object that owns a role or database in the registry.
 type Owner struct {
 	// ControlPlane is the uid of the namespace kube-system.
 	ControlPlane string
 	// UID is the uid of the owner, which is a composite or a managed resource.
 	UID             string
 	Namespace, Name string
-	// Holder is the uid of the PGDatabase or PGLogin itself. It equals UID if there is no
-	// composite. Ownership ignores it, but only the holder can drop or retain the object during a
-	// deletion.
+	// Holder is the uid of the PGDatabase or PGLogin itself. It equals UID if there is no composite.
+	// This file never compares holders. A deletion does: only the holder can drop or retain the object.
 	Holder string
 }
 
@@ -38,8 +37,7 @@ type Reservation struct {
 	DeletionPolicy string
 	// AdoptionRules only apply when a name is reserved.
 	AdoptionRules AdoptionRules
-	// MaxDatabases is the maximum number of databases in the namespace of the owner, or 0 for no
-	// limit. It applies to new databases.
+	// MaxDatabases is the quota of the owner's namespace, or 0 for none. It only blocks new databases.
 	MaxDatabases int
 }
 
@@ -84,12 +82,11 @@ type Adoption struct {
 // AdoptionRules are what an administrator allows.
 type AdoptionRules struct {
 	Adoptions []Adoption
-	// ControlPlanes are those whose rows an owner with the same namespace and name can take
-	// over.
+	// ControlPlanes are those whose rows an owner with the same namespace and name can take over.
 	ControlPlanes []string
-	// RetainedSince allows the owner to take over what the previous owner with the same namespace
-	// and name retained. It is the creation time of the namespace: older rows belong to an
-	// earlier namespace with this name. Zero allows nothing.
+	// RetainedSince lets an owner take over what a deleted owner with the same namespace and name
+	// retained, if the row was created after this time. It is the creation time of the namespace, so
+	// that a recreated namespace inherits nothing. Zero allows nothing.
 	RetainedSince time.Time
 }
 
@@ -108,8 +105,7 @@ const (
 	RetainedByOther Ownership = "Retained"
 	// NotRegistered means that the object exists, but the provider did not create it.
 	NotRegistered Ownership = "Unregistered"
-	// Adoptable means that an administrator allows the owner of the reservation to take over the
-	// object.
+	// Adoptable means that an administrator allows the reservation's owner to take the object over.
 	Adoptable Ownership = "Adoptable"
 	// System means that PostgreSQL or the provider uses a database with this name.
 	System Ownership = "System"
@@ -131,10 +127,9 @@ const (
 
 // A Decision says who owns an object, and what the owner of a reservation can do with it.
 type Decision struct {
-	Ownership Ownership
-	Presence  Presence
-	// RegisteredOwner is the registered owner, or zero without a row.
-	RegisteredOwner Owner
+	Ownership       Ownership
+	Presence        Presence
+	RegisteredOwner Owner // Zero without a row.
 	// Adopt is true if an administrator allows the owner to use the object as it is. That includes
 	// an object that was replaced.
 	Adopt bool
@@ -174,23 +169,21 @@ func (e *ConflictError) Unwrap() error { return ErrConflict }
 type ownershipInput struct {
 	Reservation
 
-	Kind Kind
-	Name string
-	// Row is nil if there is none.
-	Row *RegistryRow
-	// OID is 0 if the object does not exist.
-	OID uint32
-	// ServerIdentity is empty if it cannot be read.
-	ServerIdentity string
+	Kind           Kind
+	Name           string
+	Row            *RegistryRow // Nil if there is none.
+	OID            uint32       // That of the object on the server, or 0 if it does not exist.
+	ServerIdentity string       // The system identifier, or empty if it cannot be read.
 	// Proven is true if the provider created a database whose OID is not registered yet. The proof is
 	// that the registered role owns it.
 	Proven bool
-	// Protected objects cannot be adopted without a row: system databases, roles with special
-	// privileges, and roles that do not own the adopted database.
+	// Protected is true for system databases, templates, roles with special privileges, and roles that
+	// are unrelated to the database. They can only be adopted if they match their row.
 	Protected bool
 	// System is true if PostgreSQL or the provider uses a database with this name.
 	System bool
-	// CanConnect is true for a role without special privileges that can connect to the database.
+	// CanConnect is true for a role without special privileges that can connect to the database. If
+	// such a role has a new OID, it was probably restored from a dump.
 	CanConnect bool
 }
 
@@ -204,10 +197,10 @@ func (f *Facts) input(k Kind, r Reservation) ownershipInput {
 		return in
 	}
 	in.Name, in.Row, in.System = f.names.Database, f.DatabaseRow, f.systemDatabase
-	if d, role := f.Database, f.RoleRow; d != nil {
+	if d, roleRow := f.Database, f.RoleRow; d != nil {
 		in.OID, in.Protected = d.OID, d.Template || in.System
-		sameOwner := in.Row != nil && role != nil && role.Owner == in.Row.Owner
-		in.Proven = sameOwner && role.OID == d.OwnerOID && role.ServerIdentity == in.ServerIdentity
+		sameOwner := in.Row != nil && roleRow != nil && roleRow.Owner == in.Row.Owner
+		in.Proven = sameOwner && roleRow.OID == d.OwnerOID && roleRow.ServerIdentity == in.ServerIdentity
 	}
 	return in
 }
@@ -232,8 +225,9 @@ func (f *Facts) Check(k Kind, r Reservation) error {
 
 // checkOwned returns nil if the objects are already registered for the owner of the reservation.
 func (f *Facts) checkOwned(r Reservation, kinds ...Kind) (err error) {
+	withoutAdoptions := Reservation{Owner: r.Owner}
 	for _, k := range kinds {
-		err = cmp.Or(err, f.input(k, Reservation{Owner: r.Owner}).check(Ours))
+		err = cmp.Or(err, f.input(k, withoutAdoptions).check(Ours))
 	}
 	return err
 }
@@ -274,11 +268,11 @@ func (in ownershipInput) decide() Decision {
 		return Decision{Ownership: Free, Presence: Absent}
 	case in.Row == nil && in.OID == 0:
 		d.Ownership = Free
-	case in.ours() && !in.onlyReserved():
+	case in.ours() && !in.nameTaken():
 		d.Ownership = Ours
 	case d.Adopt:
 		d.Ownership = Adoptable
-	case in.Row == nil, in.onlyReserved():
+	case in.Row == nil, in.nameTaken():
 		d.Ownership = NotRegistered
 	case in.Row.State == StateRetained:
 		d.Ownership = RetainedByOther
@@ -288,8 +282,8 @@ func (in ownershipInput) decide() Decision {
 	return d
 }
 
-// onlyReserved reports whether the owner has reserved the name, but another client created the object.
-func (in ownershipInput) onlyReserved() bool { return in.ours() && in.unregistered() }
+// nameTaken reports whether the owner reserved the name, but another client then created the object.
+func (in ownershipInput) nameTaken() bool { return in.ours() && in.unregistered() }
 
 func (in ownershipInput) ours() bool { return in.Row.ownedBy(in.Owner) }
 
@@ -317,7 +311,7 @@ func (in ownershipInput) abandoned() bool {
 // instead of a lost one.
 func (in ownershipInput) adoptionAllowed(presence Presence) (adopt, recreate bool) {
 	from := Unregistered
-	if in.Row != nil && !in.onlyReserved() {
+	if in.Row != nil && !in.nameTaken() {
 		from = in.Row.Owner.UID
 	}
 	for _, a := range in.AdoptionRules.Adoptions {

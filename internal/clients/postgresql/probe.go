@@ -24,8 +24,7 @@ const probeSQL = `SELECT rolsuper, ARRAY(SELECT name FROM (VALUES ('CREATEDB', r
 		WHERE NOT granted AND NOT rolsuper ORDER BY name)
 	FROM pg_roles LEFT JOIN pg_database d ON datname = $1 WHERE rolname = current_user`
 
-// Probe connects to Config.Database, and reads the version of the server and the privileges of the
-// management role.
+// Probe reads the server's version and the management role's privileges in Config.Database.
 func (i *Instance) Probe(ctx context.Context) (*ProbeResult, error) {
 	p := &ProbeResult{}
 	return p, i.asManager(ctx, management, i.cfg.Database, func(s *session) error {
@@ -41,13 +40,15 @@ const registeredRolesSQL = `(SELECT r.* FROM pg_roles r JOIN ` + registryTable +
 
 // Each of these queries selects Warnings.
 const (
-	// template0 allows no sessions, but a shared catalog has the owner of its schema public (OID 2200).
+	// New databases copy the schema public (OID 2200) of template0. That database allows no sessions,
+	// so the query finds the owner of the schema in pg_shdepend, which all databases share.
 	publicOwnerSQL = `SELECT format('role %s owns the schema public of new databases, so Tenants may be unable to create tables', refobjid::regrole),
 		format('GRANT %s TO %I', refobjid::regrole, current_user)
 		FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
 		WHERE datname = 'template0' AND classid = 'pg_namespace'::regclass AND objid = 2200 AND deptype = 'o' AND NOT pg_has_role(refobjid, 'USAGE')`
 
-	// Older minor versions lose the setting "role", with which a login acts as the owner role.
+	// Older minor versions lose the setting "role", with which a login acts as the owner role. The
+	// array has the first fixed release of each major version: 150010 is 15.10.
 	oldMinorSQL = `SELECT 'this minor version can give new tables to a login instead of the owner role, so they are unreadable after a rotation',
 		format('upgrade PostgreSQL to %s.%s or later', fixed / 10000, fixed % 10000)
 		FROM unnest(ARRAY[150010, 160006, 170002]) fixed WHERE current_setting('server_version_num')::int BETWEEN fixed / 10000 * 10000 AND fixed - 1`
@@ -96,8 +97,9 @@ func (i *Instance) Warnings(ctx context.Context) (all []Warning, err error) {
 		}
 		for _, query := range queries {
 			found, err := collect(ctx, s, "server", query+" ORDER BY 1 LIMIT 5", nil, pgx.RowToStructByPos[Warning])
-			// A hosted server can hide a catalog or a setting.
-			if err != nil && !errors.Is(err, errNoRegistry) && !errors.Is(err, ErrInsufficientPrivilege) {
+			// The registry may not exist yet, and a hosted server can hide a catalog or a setting.
+			unreadable := errors.Is(err, errNoRegistry) || errors.Is(err, ErrInsufficientPrivilege)
+			if err != nil && !unreadable {
 				return err
 			}
 			all = append(all, found...)

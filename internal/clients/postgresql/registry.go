@@ -70,8 +70,8 @@ type RegistryRow struct {
 	ServerIdentity string
 	Owner          Owner
 	DeletionPolicy string
-	// Access is what an additional login was last granted. It reveals a demotion without a session
-	// in the database, which the login could prevent.
+	// Access is what an additional login was last granted. The provider detects a demotion from it,
+	// because the login could block a check inside the database by using up all connections.
 	Access Access
 	// Imported is true if the provider did not create the object.
 	Imported bool
@@ -117,8 +117,8 @@ func (i *Instance) ensureRegistry(ctx context.Context) error {
 	return err
 }
 
-// ensureSchema creates the schema. If the database only has the registry, it also revokes the
-// access of other roles.
+// ensureSchema creates the schema. It also revokes the privileges of PUBLIC on the database, unless
+// that is Config.Database, which other applications may use.
 func (s *session) ensureSchema(ctx context.Context) error {
 	name := s.database
 	if err := s.lock(ctx, name, lockKey("schema", registrySchema)); err != nil {
@@ -128,15 +128,17 @@ func (s *session) ensureSchema(ctx context.Context) error {
 	err := s.scan(ctx, name, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1),
 		pg_get_userbyid(datdba) = current_user AND has_database_privilege('public', oid, 'CONNECT, CREATE, TEMPORARY')
 		FROM pg_database WHERE datname = current_database()`, []any{registrySchema}, &exists, &openToPublic)
-	version := schemaVersion
-	if err == nil && exists {
-		err = s.scan(ctx, name, "SELECT version::text FROM "+registrySchema+".version", nil, &version)
-	}
 	if err != nil {
 		return err
 	}
-	if version != schemaVersion {
-		return errorf(ErrUnsupported, "the registry in database %q has the schema of a newer release: upgrade the provider", name)
+	if exists {
+		version := schemaVersion
+		if err := s.scan(ctx, name, "SELECT version::text FROM "+registrySchema+".version", nil, &version); err != nil {
+			return err
+		}
+		if version != schemaVersion {
+			return errorf(ErrUnsupported, "the registry in database %q has the schema of a newer release: upgrade the provider", name)
+		}
 	}
 	return s.apply(ctx, name,
 		step{openToPublic && name != s.i.cfg.Database, OpCreateSchema, "REVOKE ALL ON DATABASE " + ident(name) + " FROM PUBLIC"},
@@ -211,8 +213,7 @@ func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err 
 		return err
 	}
 	if f.WouldCreate(KindDatabase, r) && r.MaxDatabases > 0 {
-		// The lock serialises quota checks, so that concurrent reservations cannot exceed the
-		// quota.
+		// The lock keeps concurrent reservations from exceeding the quota.
 		if err := s.lock(ctx, r.Database, lockKey("namespace", r.Owner.ControlPlane+" "+r.Owner.Namespace)); err != nil {
 			return err
 		}
@@ -235,7 +236,8 @@ func (s *session) reserveAll(ctx context.Context, f *Facts, r Reservation) (err 
 }
 
 // reserve writes the owner into the row of one role or database. in.OID is that of the object on the
-// server, and row.OID the recorded one. A row without an OID stays reserved, unless its object is adopted.
+// server, and row.OID the recorded one. The caller has checked that any adoption is allowed.
+// If no case applies, the provider was interrupted after CREATE DATABASE: EnsureDatabase completes the row.
 func (s *session) reserve(ctx context.Context, in ownershipInput) (*RegistryRow, error) {
 	row := RegistryRow{Kind: in.Kind, Name: in.Name, State: StateReserved}
 	if in.Row != nil {

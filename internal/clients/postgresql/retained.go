@@ -20,19 +20,19 @@ func (i *Instance) Retain(ctx context.Context, r Reservation) error {
 // RetainRole marks only the role and its second login as retained.
 func (i *Instance) RetainRole(ctx context.Context, r Reservation) error {
 	return i.transact(ctx, r, func(s *session, f *Facts) error {
-		f.DatabaseRow = nil
+		f.DatabaseRow = nil // So that retain skips it.
 		return s.retain(ctx, f, r.Owner)
 	})
 }
 
 func (s *session) retain(ctx context.Context, f *Facts, o Owner) (err error) {
 	for _, row := range f.rows() {
+		// A role gets its OID in the transaction that creates it. A database can exist before that.
+		neverCreated := row.OID == 0 && (row.Kind == KindRole || f.Database == nil)
 		switch {
 		case !row.ownedBy(o):
 			continue
-		case row.OID == 0 && (row.Kind == KindRole || f.Database == nil):
-			// The object was never created, so its name becomes free. Only a database can exist
-			// before its OID is registered.
+		case neverCreated: // Its name becomes free.
 			err = s.deleteRow(ctx, row)
 		default:
 			retained := *row
@@ -114,8 +114,8 @@ func (i *Instance) CountRetained(ctx context.Context, controlPlane string, exist
 
 // deletedHolders returns the holders in the registry that were deleted together with their owner.
 //
-// It reads the registry before the objects, because each object exists before its rows. In the
-// other order, the databases that are being created would seem to have no object.
+// It reads the registry first, and Kubernetes second. In the other order, an object that is created
+// between the two reads would seem deleted.
 func (i *Instance) deletedHolders(ctx context.Context, controlPlane string, existing Existing) (deleted []string, err error) {
 	if existing == nil {
 		return nil, nil
@@ -151,7 +151,7 @@ const loginsSQL = `SELECT login.control_plane, login.owner_uid, login.owner_name
 	WHERE db.kind = 'database' AND db.state = 'created' AND db.control_plane = $1
 		AND login.kind = 'role' AND login.holder <> login.owner_uid -- It has a composite.
 		AND r.oid <> d.datdba AND login.holder NOT IN (SELECT holder FROM ` + registryTable + ` WHERE kind = 'database') -- It is not a role of a PGDatabase.
-		-- It has the same owner, or an earlier one of that name whose database was taken over. Others can belong to another control plane.
+		-- It has the owner of the database. Or it can connect, and its own owner has no database any more: db was taken over from that owner.
 		AND (login.owner_uid = db.owner_uid OR (has_database_privilege(r.oid, d.oid, 'CONNECT')
 			AND login.owner_uid NOT IN (SELECT owner_uid FROM ` + registryTable + ` WHERE kind = 'database')))
 	GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY 8`

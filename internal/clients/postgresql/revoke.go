@@ -29,9 +29,9 @@ const (
 // removes LOGIN, and ends the sessions that have started meanwhile. It succeeds only after it has
 // read that the role has neither LOGIN nor a session.
 //
-// It also expires the password. The server reads the password and its expiry date when an
-// authentication starts, but checks LOGIN only at its end. So a member of the role could set a password,
-// start an authentication, and complete it after the role has got LOGIN again with a new password.
+// It also expires the password, because NOLOGIN alone leaves a gap. The server reads the password when
+// an authentication starts, but checks LOGIN only at its end. An attacker could start one with a password
+// of their own, pause it, and complete it once the provider has restored LOGIN.
 func (i *Instance) Revoke(ctx context.Context, r Reservation) error {
 	current, err := i.factsForChange(ctx, r)
 	if err != nil || current.Role == nil {
@@ -84,8 +84,9 @@ func (i *Instance) Expire(ctx context.Context, r Reservation, superseded, deadli
 	})
 }
 
-// alterRole runs change in a transaction if the role exists. Each role can lock itself with a change
-// of its password, so it makes many short attempts. Others can use the connection between them.
+// alterRole runs change in a transaction if the role exists. A role can block ALTER ROLE with an
+// uncommitted change of its own password. So alterRole makes many attempts with a short lock timeout,
+// and returns the connection to the pool between them.
 func (i *Instance) alterRole(ctx context.Context, r Reservation, change func(*session, *Facts) error) error {
 	return repeat(ctx, func() error {
 		return i.transact(ctx, r, func(s *session, f *Facts) error {
@@ -129,8 +130,8 @@ const (
 		AND pid IS NOT NULL AND NOT EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = l.pid AND usesysid IS NOT NULL)`
 )
 
-// drain ends the sessions of a role without LOGIN until there are none. That includes those that
-// were starting when it lost LOGIN.
+// drain ends the sessions of a role without LOGIN until there are none. Sessions that were starting when
+// it lost LOGIN do not show their role yet, so drain waits for them, and ends them after startupTimeout.
 func (i *Instance) drain(ctx context.Context, r Reservation) error {
 	var starting []int32 // The first attempt finds the PIDs of all starting sessions. Later ones keep those that are still starting.
 	start := time.Now()
@@ -139,7 +140,9 @@ func (i *Instance) drain(ctx context.Context, r Reservation) error {
 		if err != nil {
 			return err
 		}
-		if firstAttempt := starting == nil; !firstAttempt && len(pids) > 0 && time.Since(start) > startupTimeout {
+		firstAttempt := starting == nil
+		overdue := !firstAttempt && time.Since(start) > startupTimeout
+		if overdue && len(pids) > 0 {
 			if err := s.exec(ctx, OpEndSessions, r.Role, "SELECT pg_terminate_backend(unnest($1::int[]))", pids); err != nil {
 				return err
 			}
@@ -155,7 +158,7 @@ func (i *Instance) drain(ctx context.Context, r Reservation) error {
 		if err := s.endSessions(ctx, f, ownSessionsSQL); err != nil {
 			return err
 		}
-		return errorf(ErrInUse, "its sessions have not ended yet")
+		return errorf(ErrInUse, "its sessions have not ended yet") // repeat tries again.
 	}
 	return repeat(ctx, func() error { return i.inRegistry(ctx, attempt) })
 }
@@ -187,7 +190,8 @@ const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` d
 	WHERE db.kind = 'database' AND db.name = $1 AND (o.owner_uid = db.owner_uid OR (o.state = 'retained' AND o.owner_uid = o.holder))
 		AND (pg_has_role(r.oid, d.datdba, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(d.datacl) WHERE pg_has_role(r.oid, grantee, 'MEMBER')))
 		AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_uid = o.owner_uid AND x.holder = o.holder)
-		-- No row names the database of such a PGLogin. So it must be a member of the owner role, or have access to no other database.
+		-- The registry does not say which database a retained PGLogin belongs to. It counts for this one if it is a
+		-- member of the owner role, or has access to no other database of the namespace.
 		AND (o.owner_uid = db.owner_uid OR pg_has_role(r.oid, d.datdba, 'MEMBER') OR NOT EXISTS (
 			SELECT FROM ` + registryTable + ` x JOIN pg_database xd ON xd.datname = x.name
 			WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_namespace = o.owner_namespace
@@ -197,8 +201,11 @@ const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` d
 // RevokePredecessor revokes and returns the logins of the previous owner, before an owner with another
 // name adopts the database. The owner role and its second login keep their access within a namespace.
 func (i *Instance) RevokePredecessor(ctx context.Context, r Reservation, f *Facts) (revoked []string, err error) {
-	if err := f.Preflight(r); err != nil || f.DatabaseRow == nil || f.DatabaseRow.Owner.Key() == r.Owner.Key() {
+	if err := f.Preflight(r); err != nil {
 		return nil, err
+	}
+	if f.DatabaseRow == nil || f.DatabaseRow.Owner.Key() == r.Owner.Key() {
+		return nil, nil // There is no predecessor.
 	}
 	roles, err := queryRegistry(ctx, i, pgx.RowToStructByPos[struct{ Name, OwnerUID string }], predecessorsSQL, r.Database)
 	for _, role := range roles {
@@ -241,11 +248,13 @@ func (k *KeptRole) String() string {
 
 // DropRole revokes and drops the role, if it exists, and deletes its registry row.
 //
-// A role that cannot be dropped is retained and returned. It is also renamed: the
-// owner of any table can grant privileges to all roles, and must not block a name this way.
+// A role that owns objects or has privileges cannot be dropped. It is retained, renamed and returned.
+// Without the new name, any tenant could block a role name forever by granting that role a privilege.
 func (i *Instance) DropRole(ctx context.Context, r Reservation) (kept *KeptRole, err error) {
-	// Sessions would outlive their role. Without adoption rules, another owner is a conflict, which can still leave a row to delete.
-	if err := i.Revoke(ctx, Reservation{Names: r.Names, Owner: r.Owner}); err != nil && !errors.Is(err, ErrConflict) {
+	// DROP ROLE does not end sessions, so Revoke comes first. It returns an ErrConflict for a role that
+	// r.Owner does not own. dropOwned handles that case, because there may still be a row to delete.
+	withoutAdoptions := Reservation{Names: r.Names, Owner: r.Owner}
+	if err := i.Revoke(ctx, withoutAdoptions); err != nil && !errors.Is(err, ErrConflict) {
 		return nil, err
 	}
 	err = i.transact(ctx, r, func(s *session, f *Facts) error {

@@ -103,9 +103,9 @@ func (s *session) createOrAlterRole(ctx context.Context, f *Facts, spec RoleSpec
 	return s.putRow(ctx, OpRegister, nil, *f.RoleRow)
 }
 
-// joinRole makes the management role a member of the role. Only a member can create and drop its
-// databases, and end its sessions. PostgreSQL 16 gives the creator of a role ADMIN OPTION, and needs
-// it for each change. On 15 the management role grants it to itself, to have it after an upgrade.
+// joinRole makes the provider's management role a member of the role. Only a member can create and drop
+// its databases, and end its sessions. Since PostgreSQL 16, changing a role needs ADMIN OPTION, which
+// its creator gets automatically. On 15, joinRole grants it, so that changes still work after an upgrade.
 func (s *session) joinRole(ctx context.Context, f *Facts) error {
 	if f.ManagerIsMember || f.Role == nil {
 		return nil
@@ -161,13 +161,17 @@ var identifiers = regexp.MustCompile(`^([a-z_][a-z0-9_]*|("[^"]+")+)(, ([a-z_][a
 // actAs makes the login r.Role a member of the role target. Its sessions act as that role, so all new
 // objects belong to it, and have the same settings. target is the owner role or a login with AccessOwner.
 func (s *session) actAs(ctx context.Context, r Reservation, target string) error {
+	// Facts compare a Second with its Role, so the login is read as the Second of target.
 	targetFacts, err := s.facts(ctx, Names{Database: r.Database, Role: target, Second: r.Role}, noLock)
 	if err != nil {
 		return err
 	}
 	loginFacts := targetFacts.Second
-	if err := s.joinRole(ctx, loginFacts); err != nil || loginFacts.Role == nil || loginFacts.Role.SessionsActAsOwner {
-		return err // Without an error, there is nothing to change.
+	if err := s.joinRole(ctx, loginFacts); err != nil {
+		return err
+	}
+	if loginFacts.Role == nil || loginFacts.Role.SessionsActAsOwner {
+		return nil
 	}
 	login := ident(r.Role)
 	if err := s.grantMembership(ctx, target, login); err != nil {
@@ -203,8 +207,8 @@ func (s *session) actAs(ctx context.Context, r Reservation, target string) error
 		sql += " SET " + ident(x.Name)
 		switch {
 		case x.Name == "temp_tablespaces" && identifiers.MatchString(x.Value):
-			sql += " TO " + x.Value // The next case would fail for a tablespace that does not exist.
-		case slices.Contains(nameLists, x.Name): // A list cannot be a literal. So this session sets it, and FROM CURRENT copies it.
+			sql += " TO " + x.Value // Unlike set_config below, this accepts a tablespace that does not exist.
+		case slices.Contains(nameLists, x.Name): // A literal would become one name. So this session sets the list, and FROM CURRENT copies it.
 			if err := s.call(ctx, OpRead, x.Name, "SELECT set_config($1, $2, true)", x.Name, x.Value); err != nil {
 				return err
 			}

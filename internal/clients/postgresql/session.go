@@ -19,9 +19,10 @@ import (
 
 // Limits of the data that a server can send. The largest regular answer has a few kilobytes.
 const (
-	maxReplyBytes   = 1 << 20  // One protocol message. The driver allocates all of it before it arrives.
-	maxAnswerBytes  = 4 << 20  // All data during one statement.
-	maxSessionBytes = 32 << 20 // All data of a session. The driver keeps every parameter that the server reports, so the session is closed then.
+	maxReplyBytes  = 1 << 20 // One protocol message. The driver allocates all of it before it arrives.
+	maxAnswerBytes = 4 << 20 // All data during one statement.
+	// A session that has received more is not reused, because the driver keeps every reported parameter in memory.
+	maxSessionBytes = 32 << 20
 )
 
 var errTooMuchData = errors.New("the server sent too much data")
@@ -100,8 +101,7 @@ func (i *Instance) dial(ctx context.Context, p purpose, user Credential, databas
 	return s, nil
 }
 
-// identify reads the identity of the server, and rejects a registry that other roles could have
-// changed.
+// identify reads the server's identity. It rejects a registry that other roles could have changed.
 func (s *session) identify(ctx context.Context) error {
 	if s.version < MinimumVersion {
 		return &Error{Op: OpConnect, Subject: s.database, Address: s.i.cfg.address(), class: ErrUnsupported,
@@ -152,7 +152,7 @@ func (s *session) setOption() string {
 func (s *session) close() {
 	pc := s.conn.PgConn()
 	deadline := time.Now().Add(closeTimeout)
-	if h, err := pc.Hijack(); err == nil {
+	if h, err := pc.Hijack(); err == nil { // It fails if the connection is busy or interrupted.
 		defer h.Conn.Close() // No data can be lost.
 		_ = h.Conn.SetDeadline(deadline)
 		h.Frontend.Send(&pgproto3.Terminate{})
@@ -163,13 +163,12 @@ func (s *session) close() {
 	}
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
-	_ = pc.Close(ctx) // A statement is still running.
+	_ = pc.Close(ctx)
 	select {
 	case <-pc.CleanupDone():
 	case <-time.After(interruptGrace):
-		// The driver has asked the server to cancel the statement, and waits until the server
-		// closes the connection. That can fail: an interrupted TLS connection cannot send a
-		// Terminate message. The server would keep the locks of the session.
+		// The driver waits for the server to close the connection. But an interrupted TLS connection
+		// cannot send Terminate, so the server would keep the session and its locks. Close the socket.
 		_ = pc.Conn().Close()
 		select {
 		case <-pc.CleanupDone():

@@ -19,8 +19,7 @@ type DatabaseUsage struct {
 	ConnectionLimit int
 }
 
-// usageSQL selects a DatabaseUsage for each database of a control plane ($1). It reads the sessions
-// once, and not once for each database.
+// usageSQL selects a DatabaseUsage for each database of control plane $1. It reads the sessions once.
 const usageSQL = `WITH sessions AS MATERIALIZED (
 		SELECT datid, usesysid, count(*) AS n FROM pg_stat_activity WHERE datid IS NOT NULL AND usesysid IS NOT NULL GROUP BY datid, usesysid)
 	SELECT registry.name, registry.holder, closest.used, closest.allowed

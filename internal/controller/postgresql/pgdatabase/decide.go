@@ -264,7 +264,7 @@ func templateOf(mg *v1alpha1.PGDatabase, cfg *connect.PostgresConfig) string {
 // is nothing to set or to remove, as for most databases.
 func optionsOf(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *postgresql.Options {
 	applied := postgresql.OptionNames{Settings: mg.Status.AtProvider.Settings, ConnectRoles: mg.Status.AtProvider.ConnectRoles}
-	o := postgresql.Options{Settings: map[string]string{}, ConnectRoles: cfg.Server.ConnectRoles, Applied: applied}
+	o := postgresql.Options{Settings: map[string]string{}, ConnectRoles: cfg.Server.ConnectRoles, PreviouslyApplied: applied}
 	defaults := cfg.Server.DefaultSettings
 	if f.Server.Imported() { // A new timeout, for example, could break its applications.
 		defaults = nil
