@@ -58,8 +58,8 @@ func ConfigRef(o client.Object) (kind string, name types.NamespacedName, ok bool
 	return ref.Kind, name, true
 }
 
-// getConfig reads the provider config of a managed resource into the empty object namespaced or
-// cluster, and returns that object. If there is no such config, the error has the reason notFound.
+// getConfig returns the provider config of a managed resource. The caller passes an empty object of
+// each kind: namespaced and cluster. If there is no such config, the error has the reason notFound.
 func getConfig(
 	ctx context.Context, kube client.Reader, mg resource.ModernManaged, namespaced, cluster resource.ProviderConfig, notFound xpv2.ConditionReason,
 ) (resource.ProviderConfig, error) {
@@ -77,15 +77,17 @@ func getConfig(
 		}
 		return nil, fmt.Errorf("cannot get %s %q: %w", kind, name.Name, err)
 	}
-	// A provider config that is being deleted keeps its users, but accepts no new ones.
-	isNewUser := meta.WasDeleted(pc) && mg.GetCreationTimestamp().After(pc.GetDeletionTimestamp().Time)
-	if isNewUser && !meta.WasDeleted(mg) {
+	// A provider config that is being deleted still serves the managed resources that are older than
+	// its deletion. Newer ones can use it only for their own deletion.
+	createdAfterDeletion := meta.WasDeleted(pc) && mg.GetCreationTimestamp().After(pc.GetDeletionTimestamp().Time)
+	if createdAfterDeletion && !meta.WasDeleted(mg) {
 		return pc, WithReason(fmt.Errorf("%s %q is being deleted: refer to another provider config", kind, name.Name), ReasonConfigNotReady)
 	}
 	return pc, nil
 }
 
-// A missingServerError is the error for a provider config or Bootstrap that does not exist.
+// A missingServerError means that the object that describes a server does not exist: a provider
+// config, or the Bootstrap from which an on-call config gets its endpoint and API key.
 type missingServerError struct {
 	kind string
 	name types.NamespacedName

@@ -47,8 +47,12 @@ func CheckAllowedTeams(ctx context.Context, kube client.Reader, pc client.Object
 	case *oncallv1alpha1.ClusterProviderConfig:
 		allowed = p.Spec.AllowedTeams.Namespaces
 	}
-	if ok, err := Allows(ctx, kube, allowed, namespace); ok || err != nil {
+	ok, err := Allows(ctx, kube, allowed, namespace)
+	if err != nil {
 		return err
+	}
+	if ok {
+		return nil
 	}
 	return WithReason(fmt.Errorf("allowedTeams of the config %q does not allow namespace %q", pc.GetName(), namespace), oncallv1alpha1.ReasonRefNotPermitted)
 }

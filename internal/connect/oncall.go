@@ -29,9 +29,9 @@ type Oncall struct {
 	terdut      *Terdut
 	usage       resource.ModernTracker
 
-	// tokens are the last API keys of provider configs by UID. In a namespace that is being
+	// lastAPIKeys has the API key of each provider config, by UID. In a namespace that is being
 	// deleted, the Secret can be deleted before the Teams, which still need the key.
-	tokens sync.Map
+	lastAPIKeys sync.Map
 }
 
 // NewOncall returns an Oncall. The tracker can be nil.
@@ -73,7 +73,7 @@ func (o *Oncall) Connect(ctx context.Context, t *v1alpha1.Team) (*Server, error)
 // the reason ConfigNotReady, and the Server has the known fields.
 func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Server, error) {
 	s := &Server{Deleting: meta.WasDeleted(pc)}
-	key := apiKeyRef(pc)
+	secretRef := apiKeyRef(pc)
 	switch c := pc.(type) {
 	case *v1alpha1.ProviderConfig:
 		s.Config = credential.Owner{Kind: KindProviderConfig, Namespace: c.Namespace, Name: c.Name}
@@ -85,29 +85,29 @@ func (o *Oncall) Server(ctx context.Context, pc resource.ProviderConfig) (*Serve
 		s.Config = credential.Owner{Kind: KindClusterProviderConfig, Name: c.Name}
 		s.Endpoint, s.CABundle = c.Spec.Endpoint, ptr.Deref(c.Spec.CABundle, "")
 	}
-	if s.Endpoint == "" || key == nil {
+	if s.Endpoint == "" || secretRef == nil {
 		return s, WithReason(fmt.Errorf("the provider config needs a bootstrapRef, or endpoint and secretRef"), v1alpha1.ReasonConfigNotReady)
 	}
-	token, err := o.token(ctx, pc, key)
+	apiKey, err := o.readAPIKey(ctx, pc, secretRef)
 	if err != nil {
 		return s, err
 	}
-	return s, o.setClient(s, token)
+	return s, o.setClient(s, apiKey)
 }
 
-// token returns the API key in the Secret of a provider config. If the config is being deleted and
+// readAPIKey returns the API key in the Secret of a provider config. If the config is being deleted and
 // the Secret no longer exists, it returns the key that it read last.
-func (o *Oncall) token(ctx context.Context, pc resource.ProviderConfig, key *commonv1alpha1.SecretKeySelector) (terdut.Secret, error) {
-	v, err := o.secrets.credential(ctx, key)
+func (o *Oncall) readAPIKey(ctx context.Context, pc resource.ProviderConfig, ref *commonv1alpha1.SecretKeySelector) (terdut.Secret, error) {
+	v, err := o.secrets.credential(ctx, ref)
 	if _, missing := errors.AsType[*MissingSecretError](err); missing && meta.WasDeleted(pc) {
-		if last, ok := o.tokens.Load(pc.GetUID()); ok {
+		if last, ok := o.lastAPIKeys.Load(pc.GetUID()); ok {
 			return last.(terdut.Secret), nil //nolint:forcetypeassert // Nothing else is stored.
 		}
 	}
 	if err != nil {
 		return "", configError(err)
 	}
-	o.tokens.Store(pc.GetUID(), terdut.Secret(v))
+	o.lastAPIKeys.Store(pc.GetUID(), terdut.Secret(v))
 	return terdut.Secret(v), nil
 }
 
@@ -130,14 +130,13 @@ func (o *Oncall) fromBootstrap(ctx context.Context, s *Server, c *v1alpha1.Provi
 	if !cred.Complete() {
 		return WithReason(fmt.Errorf("waiting for the API key of Bootstrap %q", n), v1alpha1.ReasonConfigNotReady)
 	}
-	// The API key belongs to this endpoint, even if the Bootstrap has another one.
+	// Send the API key only to the endpoint that issued it, even if the Bootstrap's spec has changed.
 	s.Endpoint, s.ServerID = cred.Endpoint, cred.ServerID
 	return o.setClient(s, cred.Token)
 }
 
-// setClient sets the client of a server.
-func (o *Oncall) setClient(s *Server, token terdut.Secret) error {
-	cl, err := o.terdut.Client(s.Endpoint, s.CABundle, token)
+func (o *Oncall) setClient(s *Server, apiKey terdut.Secret) error {
+	cl, err := o.terdut.Client(s.Endpoint, s.CABundle, apiKey)
 	if err != nil {
 		return err
 	}
@@ -146,31 +145,33 @@ func (o *Oncall) setClient(s *Server, token terdut.Secret) error {
 }
 
 // ServerOf returns the server of a Team's credential, for a deletion without the provider config.
-// It uses the Bootstrap's API key, even if the Bootstrap is deleted. It returns nil without a key.
-func (o *Oncall) ServerOf(ctx context.Context, c *credential.Credential) (*Server, error) {
-	if c.InstanceKeyOwner.Kind == "" {
+// It uses the instance-wide API key of the Team's Bootstrap. It returns nil if there is no such key
+// for the Team's endpoint.
+func (o *Oncall) ServerOf(ctx context.Context, teamCred *credential.Credential) (*Server, error) {
+	bootstrap := teamCred.InstanceKeyOwner
+	if bootstrap.Kind == "" { // The provider config had a Secret, not a Bootstrap.
 		return nil, nil
 	}
-	key, err := o.credentials.Get(ctx, c.InstanceKeyOwner)
+	bootstrapCred, err := o.credentials.Get(ctx, bootstrap)
 	if err != nil {
 		return nil, err
 	}
-	if !key.Complete() {
-		if key, err = o.credentials.RetainedFrom(ctx, c.InstanceKeyOwner, c.Endpoint); err != nil {
+	if !bootstrapCred.Complete() { // A deleted Bootstrap may have retained its credential.
+		if bootstrapCred, err = o.credentials.RetainedFrom(ctx, bootstrap, teamCred.Endpoint); err != nil {
 			return nil, err
 		}
 	}
-	if !key.Complete() || key.Endpoint != c.Endpoint {
+	if !bootstrapCred.Complete() || bootstrapCred.Endpoint != teamCred.Endpoint {
 		return nil, nil
 	}
-	s := &Server{ServerInfo: key.ServerInfo}
-	return s, o.setClient(s, key.Token)
+	s := &Server{ServerInfo: bootstrapCred.ServerInfo}
+	return s, o.setClient(s, bootstrapCred.Token)
 }
 
 // Secrets returns the Secrets that a provider config refers to.
 func (o *Oncall) Secrets(pc resource.ProviderConfig) []types.NamespacedName {
-	if key := apiKeyRef(pc); key != nil {
-		return []types.NamespacedName{secretOf(key)}
+	if ref := apiKeyRef(pc); ref != nil {
+		return []types.NamespacedName{secretOf(ref)}
 	}
 	return nil
 }
@@ -184,4 +185,4 @@ func apiKeyRef(pc resource.ProviderConfig) *commonv1alpha1.SecretKeySelector {
 }
 
 // Forget deletes the key of a deleted provider config.
-func (o *Oncall) Forget(uid types.UID) { o.tokens.Delete(uid) }
+func (o *Oncall) Forget(uid types.UID) { o.lastAPIKeys.Delete(uid) }

@@ -25,8 +25,8 @@ type pool[C any] struct {
 type entry[C any] struct {
 	mu         sync.Mutex
 	client     *C
-	generation int64
-	version    string
+	generation int64  // Of the config from which the client was created.
+	version    string // Changes with the config and with its Secrets.
 }
 
 // lock returns the locked entry of a config.
@@ -39,15 +39,13 @@ func (p *pool[C]) lock(uid types.UID) *entry[C] {
 
 // get returns the client of a config, and creates it if the version has changed. Callers with the
 // same config wait for each other, so that many reconciles after a change create only one client.
-// The version is read after that wait, and a caller with an outdated config gets the current
-// client. So an older client never replaces a newer one.
 func (p *pool[C]) get(config metav1.Object, version func() (string, error), create func() (*C, error)) (*C, error) {
 	e := p.lock(config.GetUID())
 	defer e.mu.Unlock()
 	if e.client != nil && config.GetGeneration() < e.generation {
-		return e.client, nil
+		return e.client, nil // The caller has an outdated config, which must not replace the client.
 	}
-	v, err := version()
+	v, err := version() // Read under the lock, because a Secret may have changed during the wait.
 	if err != nil {
 		return nil, err
 	}

@@ -45,12 +45,13 @@ type PostgresConfig struct {
 	// AllowedNamespaces and Limits of a ClusterProviderConfig.
 	AllowedNamespaces commonv1alpha1.AllowedNamespaces
 	Limits            v1alpha1.Limits
-	// Heartbeat is the status's copy of the timestamp that this cluster writes to the server. It
-	// shows whether a restored copy of the cluster writes there too.
+	// Heartbeat is the timestamp that this Kubernetes cluster writes to the server, from the status.
+	// Another timestamp on the server shows that a restored copy of the cluster writes there too.
 	Heartbeat postgresql.Heartbeat
 	// AdoptionRules are the entries of spec.adoptions for single databases and for other clusters.
 	AdoptionRules postgresql.AdoptionRules
-	// AdoptsRetained is true if a new object gets what a deleted object with its name has retained.
+	// AdoptsRetained is true if a new object can adopt the database that a deleted object with the
+	// same name has retained.
 	AdoptsRetained bool
 
 	credentials types.NamespacedName
@@ -68,13 +69,13 @@ func (c *PostgresConfig) VerifyInterval(def time.Duration) time.Duration {
 // is the address that the provider uses.
 func (c *PostgresConfig) Consumer(caBundle string) v1alpha1.ConsumerObservation {
 	s := c.Server
-	to := ptr.Deref(s.Consumer, v1alpha1.ConsumerEndpoint{})
-	if to.Host == nil && to.HostAddr == nil {
-		to.HostAddr = s.HostAddr
+	consumer := ptr.Deref(s.Consumer, v1alpha1.ConsumerEndpoint{})
+	if consumer.Host == nil && consumer.HostAddr == nil {
+		consumer.HostAddr = s.HostAddr // The host is the provider's, so its IP address applies too.
 	}
 	return v1alpha1.ConsumerObservation{
-		Host: ptr.Deref(to.Host, s.Host), HostAddr: ptr.Deref(to.HostAddr, ""), Port: ptr.Deref(to.Port, s.Port),
-		SSLMode: s.SSLMode, CABundle: ptr.Deref(to.CABundle, caBundle),
+		Host: ptr.Deref(consumer.Host, s.Host), HostAddr: ptr.Deref(consumer.HostAddr, ""), Port: ptr.Deref(consumer.Port, s.Port),
+		SSLMode: s.SSLMode, CABundle: ptr.Deref(consumer.CABundle, caBundle),
 	}
 }
 
@@ -202,8 +203,8 @@ func (p *Postgres) config(ctx context.Context, c *PostgresConfig) (postgresql.Co
 	}
 	cfg.CABundle = []byte(ca)
 	if s.Consumer != nil && !s.Consumer.SkipLoginCheck {
-		to := c.Consumer(ca) // The provider verifies logins at the address that applications use.
-		cfg.Endpoint = &postgresql.Endpoint{Host: to.Host, HostAddr: to.HostAddr, Port: int(to.Port), CABundle: []byte(to.CABundle)}
+		consumer := c.Consumer(ca) // The provider verifies logins at the address that applications use.
+		cfg.Endpoint = &postgresql.Endpoint{Host: consumer.Host, HostAddr: consumer.HostAddr, Port: int(consumer.Port), CABundle: []byte(consumer.CABundle)}
 	}
 	if c.clientCert != nil {
 		pair, _, err := p.secrets.Read(ctx, *c.clientCert, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)

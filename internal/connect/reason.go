@@ -46,15 +46,15 @@ func ReasonOf(err error, def xpv2.ConditionReason) xpv2.ConditionReason {
 func Waiting[T resource.ModernManaged](reason xpv2.ConditionReason, message string) managed.TypedExternalClient[T] {
 	observe := func(_ context.Context, mg T) (managed.ExternalObservation, error) {
 		if meta.WasDeleted(mg) {
-			return managed.ExternalObservation{}, nil
+			return managed.ExternalObservation{}, nil // There is nothing to delete.
 		}
 		c := xpv2.Condition{Type: xpv2.TypeReady, Status: corev1.ConditionFalse, Reason: reason, Message: message, LastTransitionTime: metav1.Now()}
 		if was := mg.GetCondition(c.Type); was.Status == c.Status {
 			c.LastTransitionTime = was.LastTransitionTime // A change of the reason is not a transition.
 		}
 		mg.SetConditions(c.WithObservedGeneration(mg.GetGeneration()))
+		// Pretend that the external resource is up to date, so that Create and Update are not called.
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	}
-	// After these observations, the reconciler does not call Create, Update or Delete.
 	return &managed.TypedExternalClientFns[T]{ObserveFn: observe, DisconnectFn: func(context.Context) error { return nil }}
 }

@@ -92,14 +92,16 @@ func (s *Secrets) Read(ctx context.Context, n types.NamespacedName, keys ...stri
 // breaks at the end of a value: a file that an editor or echo wrote has one, and `kubectl create
 // secret --from-file` keeps it.
 func (s *Secrets) Credentials(ctx context.Context, n types.NamespacedName, keys ...string) (values []string, ver string, err error) {
-	values, ver, err = s.Read(ctx, n, keys...)
+	if values, ver, err = s.Read(ctx, n, keys...); err != nil {
+		return nil, "", err
+	}
 	for i := range values {
 		values[i] = strings.TrimRight(values[i], "\r\n")
 		if values[i] == "" {
 			return nil, "", &MissingSecretError{Secret: n, Key: keys[i]}
 		}
 	}
-	return values, ver, err
+	return values, ver, nil
 }
 
 // Object returns a Secret, or nil if it does not exist.

@@ -38,8 +38,8 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 	if o.Gate == nil {
 		return register(mgr, o)
 	}
-	// The gate, which waits for the kinds, runs only on the leader. A runnable does too, so other
-	// replicas do not report that they wait for kinds.
+	// The gate waits for the kinds, and runs only on the leader. Register in a runnable, which also
+	// runs only on the leader. Otherwise the other replicas would report that they wait for kinds.
 	return mgr.Add(manager.RunnableFunc(func(context.Context) error { return register(mgr, o) }))
 }
 
@@ -79,7 +79,6 @@ type registration struct {
 	setup func(ctrl.Manager, setup.Options) error
 }
 
-// controllers returns all controllers of the provider.
 func controllers() []registration {
 	var (
 		baoSecret  = openbaov1alpha1.BaoSecretGroupVersionKind

@@ -69,7 +69,7 @@ func (s Settings) Text(field string) string {
 	return text
 }
 
-// List returns a copy of a field that is a list of strings.
+// List returns a copy of a list field: a []string that Go code has set, or a []any from JSON.
 func (s Settings) List(field string) []string {
 	list, _ := s[field].([]string)
 	list = slices.Clone(list)
@@ -87,20 +87,27 @@ func (c *Client) ReadObject(ctx context.Context, o Object) (Settings, error) {
 	if err != nil {
 		return nil, err
 	}
+	s, err := c.readSettings(ctx, o.Kind, r)
+	if o.Kind == KindPolicy {
+		return s, err
+	}
+	return s, c.verifyNotFound(ctx, o.engine(), o.Path(), err)
+}
+
+func (c *Client) readSettings(ctx context.Context, kind Kind, r request) (Settings, error) {
 	var s Settings
-	err = c.do(ctx, r, &s)
-	empty := len(s) == 0 || (o.Kind == KindPolicy && s["policy"] == nil)
-	if err == nil && empty {
-		return nil, r.error(ReasonUnreachable, "the response has no "+string(o.Kind))
+	if err := c.do(ctx, r, &s); err != nil {
+		return nil, err
 	}
-	if err == nil && o.Kind == KindAppRole {
-		// The role ID has its own endpoint. Decoding into the same map adds it to the settings.
-		r.path += "/role-id"
-		err = c.do(ctx, r, &s)
+	if len(s) == 0 || (kind == KindPolicy && s["policy"] == nil) {
+		return nil, r.error(ReasonUnreachable, "the response has no "+string(kind))
 	}
-	if o.Kind != KindPolicy {
-		err = c.verifyNotFound(ctx, o.engine(), o.Path(), err)
+	if kind != KindAppRole {
+		return s, nil
 	}
+	// The role ID has its own endpoint. Decoding into the same map adds it to the settings.
+	r.path += "/role-id"
+	err := c.do(ctx, r, &s)
 	return s, err
 }
 

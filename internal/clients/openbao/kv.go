@@ -56,7 +56,7 @@ func (c *Client) ReadData(ctx context.Context, mount, path string, version int) 
 		return nil, err
 	}
 	m := resp.Metadata
-	if m.Version == 0 {
+	if m.Version == 0 { // Only a key-value engine version 2 sends a version.
 		return nil, r.error(ReasonMountNotFound, kv2(mount).notMountedMessage())
 	}
 	return &Data{Values: resp.Data, Version: m.Version, CustomMetadata: m.CustomMetadata}, nil
@@ -97,7 +97,8 @@ func (c *Client) doKV(ctx context.Context, r request, out any) error {
 		return r.rejected(err)
 	}
 	engine, probePath := kv2(r.mount), r.mount+"/config"
-	// Reads of metadata are frequent and harmless, so they check the mount only if they find nothing.
+	// Reads of metadata are frequent and harmless, so they skip this check. verifyNotFound still
+	// checks the mount after any read that finds nothing.
 	if r.operation != opReadMetadata && r.operation != opList {
 		if err := c.requireMount(ctx, engine, probePath); err != nil {
 			return err

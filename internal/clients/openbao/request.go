@@ -59,7 +59,7 @@ func (c *Client) do(ctx context.Context, r request, data any) error {
 	if data != nil {
 		out = &struct{ Data any }{data}
 	}
-	token, err := c.token(ctx)
+	token, err := c.ensureToken(ctx)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (c *Client) do(ctx context.Context, r request, data any) error {
 		return err
 	}
 	newToken, loggedIn := c.replaceToken(ctx, token)
-	if newToken == "" {
+	if newToken == "" { // There is no other token to try.
 		return err
 	}
 	err = c.sendAs(ctx, r, newToken, out)
@@ -141,7 +141,6 @@ func (c *Client) send(ctx context.Context, r request, token string) (*response, 
 // limitedTransport limits the size of responses.
 type limitedTransport struct{ http.RoundTripper }
 
-// RoundTrip implements http.RoundTripper.
 func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if err == nil {

@@ -6,15 +6,14 @@ import (
 	"time"
 )
 
-// This file manages the token that all requests of a client share. Client.token logs in or renews the
-// token before a request. Client.replaceToken logs in again after the server has denied a request.
+// This file manages the token that all requests of a client share. ensureToken logs in or renews the
+// token before a request. replaceToken logs in again after the server has denied a request.
 // A static token, which is Auth.Token, is renewed too, but no login can replace it.
 
 const (
 	// retryDelay is the time between two attempts to log in or to renew a token.
 	retryDelay = 10 * time.Second
-	// replaceDelay is the time between two logins because of denied requests, if the first one did
-	// not help.
+	// replaceDelay is the minimum time between two logins that denied requests cause.
 	replaceDelay = time.Minute
 )
 
@@ -23,8 +22,9 @@ type session struct {
 	lock chan struct{} // Not a mutex, so that waiting for it ends with the context.
 
 	token string
-	// ttl of the token after the login. It is 0 for a token that does not expire.
-	ttl              time.Duration
+	// loginTTL is the TTL that the last login gave the token. It is 0 if the token does not expire.
+	loginTTL time.Duration
+	// expires and renewAt are zero if the token does not expire.
 	expires, renewAt time.Time
 
 	// loginErr is the error of the last login. It is returned until retryAt, so that the users of a
@@ -54,9 +54,9 @@ func (s *session) extend(ttl time.Duration) {
 	}
 }
 
-// token returns the shared token. After two thirds of its TTL it is renewed, or replaced if the
-// server does not renew it any more.
-func (c *Client) token(ctx context.Context) (string, error) {
+// ensureToken returns the shared token. It calls refresh if there is none, or if two thirds of the
+// TTL have passed.
+func (c *Client) ensureToken(ctx context.Context) (string, error) {
 	s := &c.session
 	if err := s.acquire(ctx); err != nil {
 		return "", err
@@ -83,7 +83,7 @@ func (c *Client) refresh(ctx context.Context) error {
 	if s.token != "" && time.Now().Before(s.expires) {
 		a, err := c.authenticate(ctx, request{operation: "renew token", path: "auth/token/renew-self"}, s.token)
 		// Near its maximum TTL, the server renews a token only for a short time. A login is better then.
-		if err == nil && a.ttl() >= s.ttl/2 {
+		if err == nil && a.ttl() >= s.loginTTL/2 {
 			s.extend(a.ttl())
 			return nil
 		}
@@ -95,11 +95,11 @@ func (c *Client) refresh(ctx context.Context) error {
 func (c *Client) renewStaticToken(ctx context.Context) error {
 	s := &c.session
 	a, err := c.authenticate(ctx, request{operation: "renew token", path: "auth/token/renew-self"}, c.auth.Token)
-	// A refusal means "not renewable" only if no earlier renewal is still valid. Otherwise it can be
-	// temporary, for example while the OpenBao namespace is locked.
-	renewedBefore := time.Now().Before(s.expires)
+	// If the server has renewed this token before, a refusal can be temporary, for example while the
+	// OpenBao namespace is locked. So it means "not renewable" only after that renewal has expired.
+	earlierRenewalValid := time.Now().Before(s.expires)
 	refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
-	notRenewable := refused && !renewedBefore
+	notRenewable := refused && !earlierRenewalValid
 	if err != nil && !notRenewable {
 		return err
 	}
@@ -129,8 +129,8 @@ func (c *Client) login(ctx context.Context) error {
 	if a.Auth.Token == "" {
 		return r.error(ReasonUnreachable, "the response has no token")
 	}
-	s.token, s.ttl = a.Auth.Token, a.ttl()
-	s.extend(s.ttl)
+	s.token, s.loginTTL = a.Auth.Token, a.ttl()
+	s.extend(s.loginTTL)
 	return nil
 }
 
@@ -155,13 +155,13 @@ func (c *Client) authenticate(ctx context.Context, r request, token string) (a a
 //
 // The server does not say whether the token was revoked, its role has new policies, or the policies
 // do not allow the request. So the client logs in again, but not for each of many denied requests.
-func (c *Client) replaceToken(ctx context.Context, denied string) (token string, loggedIn bool) {
+func (c *Client) replaceToken(ctx context.Context, deniedToken string) (token string, loggedIn bool) {
 	s := &c.session
-	if c.auth.Token != "" || s.acquire(ctx) != nil {
+	if isStatic := c.auth.Token != ""; isStatic || s.acquire(ctx) != nil {
 		return "", false
 	}
 	defer s.release()
-	if s.token != denied {
+	if s.token != deniedToken {
 		return s.token, false // Another caller has already replaced the token.
 	}
 	expired := !s.expires.IsZero() && time.Now().After(s.expires)
@@ -170,7 +170,7 @@ func (c *Client) replaceToken(ctx context.Context, denied string) (token string,
 		return "", false
 	}
 	s.replaceAt = time.Now().Add(replaceDelay)
-	c.revoke(ctx, denied)
+	c.revoke(ctx, deniedToken)
 	return s.token, true
 }
 

@@ -58,9 +58,9 @@ func Add(mgr ctrl.Manager, kind schema.GroupVersionKind) error {
 }
 
 // Of returns the index functions of an object's kind, by the name of the index.
-func Of(kind client.Object) map[string]client.IndexerFunc {
+func Of(example client.Object) map[string]client.IndexerFunc {
 	indexes := map[string]client.IndexerFunc{}
-	for name := range keysOf(kind) {
+	for name := range keysOf(example) { // All objects of a kind have the same index names.
 		indexes[name] = func(o client.Object) []string {
 			return slices.DeleteFunc(keysOf(o)[name], func(key string) bool { return key == "" })
 		}

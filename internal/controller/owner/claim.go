@@ -52,8 +52,8 @@ func ClaimOrComposite(ctx context.Context, live client.Reader, o client.Object, 
 	case ref["namespace"] != o.GetNamespace():
 		return Identity{}, fmt.Errorf("%s %q has a claim in another namespace than this object", composite.GetKind(), composite.GetName())
 	case gvk.Group != composite.GroupVersionKind().Group:
-		// One definition creates both kinds, in the same group. An object of another group could be
-		// a Secret.
+		// A claim is always in the API group of its composite. Without this check, the reference could
+		// make the provider read any object, such as a Secret.
 		return Identity{}, fmt.Errorf("%s %q refers to a claim of another API group", composite.GetKind(), composite.GetName())
 	}
 	claim, err := getClaim(ctx, live, types.NamespacedName{Namespace: ref["namespace"], Name: ref["name"]}, gvk)
@@ -66,24 +66,28 @@ func ClaimOrComposite(ctx context.Context, live client.Reader, o client.Object, 
 	return Identity{UID: claim.GetUID(), Namespace: claim.GetNamespace(), Name: claim.GetName()}, nil
 }
 
-// hasClaim reports whether the claim that an object was composed for exists and is not being
+// hasLiveClaim reports whether the claim that an object was composed for exists and is not being
 // deleted. Crossplane then creates the object again, if necessary with a new composite.
 //
 // The composite may be gone, so a label of the object names the claim. Users can write that label,
 // but a wrong one can only prevent the deletion of the external resource.
-func hasClaim(ctx context.Context, live client.Reader, o client.Object, ref *metav1.OwnerReference) (bool, error) {
+func hasLiveClaim(ctx context.Context, live client.Reader, o client.Object, ref *metav1.OwnerReference) (bool, error) {
 	name := o.GetLabels()[labelClaim]
 	kind, hasPrefix := strings.CutPrefix(ref.Kind, kindPrefix)
 	if name == "" || !hasPrefix || !canBeComposite(ref) {
 		return false, nil
 	}
 	claim, err := getClaim(ctx, live, types.NamespacedName{Namespace: o.GetNamespace(), Name: name}, schema.FromAPIVersionAndKind(ref.APIVersion, kind))
-	if err != nil || claim == nil || claim.GetDeletionTimestamp() != nil {
+	if err != nil {
 		return false, err
+	}
+	if claim == nil || claim.GetDeletionTimestamp() != nil {
+		return false, nil
 	}
 	// A claim that is newer than the object and has another composite only reuses the name.
 	newer := claim.GetCreationTimestamp().After(o.GetCreationTimestamp().Time)
-	return !newer || refersTo(claim, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), ref.Name), nil
+	sameComposite := refersTo(claim, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), ref.Name)
+	return !newer || sameComposite, nil
 }
 
 // getClaim returns a claim, or nil if it does not exist.
@@ -100,7 +104,6 @@ func getClaim(ctx context.Context, live client.Reader, name types.NamespacedName
 	return claim, nil
 }
 
-// refersTo reports whether a claim refers to a composite.
 func refersTo(claim *unstructured.Unstructured, kind schema.GroupKind, name string) bool {
 	ref, _, err := unstructured.NestedStringMap(claim.Object, "spec", "resourceRef")
 	return err == nil && ref["name"] == name && schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]).GroupKind() == kind

@@ -96,6 +96,7 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 	if !canBeComposite(ref) {
 		return nil, NotComposedError{fmt.Errorf("the controlling %s %q is not a composite: remove the owner reference", ref.Kind, ref.Name)}
 	}
+	// Check the metadata first, so that a forged reference cannot make the provider read an object.
 	found, err := compositeMetadata(ctx, live, o.GetNamespace(), ref)
 	if err != nil {
 		return nil, err
@@ -127,8 +128,12 @@ func (r *Resolver) Alive(ctx context.Context, o client.Object) (bool, error) {
 		return false, err
 	}
 	if compositeGone := c == nil || c.GetDeletionTimestamp() != nil; compositeGone {
-		if found, err := hasClaim(ctx, r.live, o, ref); err != nil || !found {
+		claimAlive, err := hasLiveClaim(ctx, r.live, o, ref)
+		if err != nil {
 			return false, err
+		}
+		if !claimAlive {
+			return false, nil
 		}
 	}
 	terminating, err := NamespaceTerminating(ctx, r.live, o.GetNamespace())
@@ -151,8 +156,7 @@ func canBeComposite(ref *metav1.OwnerReference) bool {
 }
 
 // compositeMetadata returns the metadata of the composite of an owner reference, or nil if it does
-// not exist. Users can write owner references to any object, so the content of the object is not
-// read before its uid has been compared.
+// not exist or has another uid.
 func compositeMetadata(ctx context.Context, live client.Reader, namespace string, ref *metav1.OwnerReference) (*metav1.PartialObjectMetadata, error) {
 	if !canBeComposite(ref) {
 		return nil, nil

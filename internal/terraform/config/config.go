@@ -133,8 +133,8 @@ func configure(r *config.Resource) {
 	for name, f := range r.TerraformResource.Schema {
 		// Values that the server chooses are in the status only.
 		r.LateInitializer.IgnoredFields = append(r.LateInitializer.IgnoredFields, name)
-		// upjet removes everything before the first dash, which is a list item in the documentation
-		// of a Terraform provider.
+		// upjet expects a list item of Terraform's documentation, and drops all text up to the first
+		// dash. The prefix keeps the description complete.
 		r.MetaResource.ArgumentDocs[name] = "- " + f.Description
 		markers := k.markers[name]
 		if f.Type == schema.TypeFloat {

@@ -44,7 +44,6 @@ func New(api API) provider.Provider { return &baoProvider{api: api} }
 
 type baoProvider struct{ api API }
 
-// Metadata implements provider.Provider.
 func (p *baoProvider) Metadata(_ context.Context, _ provider.MetadataRequest, resp *provider.MetadataResponse) {
 	resp.TypeName = "openbao"
 }
@@ -52,14 +51,11 @@ func (p *baoProvider) Metadata(_ context.Context, _ provider.MetadataRequest, re
 // Schema implements provider.Provider. The provider has no configuration.
 func (p *baoProvider) Schema(context.Context, provider.SchemaRequest, *provider.SchemaResponse) {}
 
-// Configure implements provider.Provider.
 func (p *baoProvider) Configure(context.Context, provider.ConfigureRequest, *provider.ConfigureResponse) {
 }
 
-// DataSources implements provider.Provider.
 func (p *baoProvider) DataSources(context.Context) []func() datasource.DataSource { return nil }
 
-// Resources implements provider.Provider.
 func (p *baoProvider) Resources(context.Context) []func() resource.Resource {
 	resources := make([]func() resource.Resource, 0, len(definitions))
 	for name, d := range definitions {

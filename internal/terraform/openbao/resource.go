@@ -25,22 +25,18 @@ type objectResource struct {
 	api      API
 }
 
-// Metadata implements resource.Resource.
 func (r *objectResource) Metadata(_ context.Context, _ resource.MetadataRequest, resp *resource.MetadataResponse) {
 	resp.TypeName = r.typeName
 }
 
-// Schema implements resource.Resource.
 func (r *objectResource) Schema(_ context.Context, _ resource.SchemaRequest, resp *resource.SchemaResponse) {
 	resp.Schema = r.schema()
 }
 
-// Create implements resource.Resource.
 func (r *objectResource) Create(ctx context.Context, req resource.CreateRequest, resp *resource.CreateResponse) {
 	r.write(ctx, req.Plan, &resp.State, &resp.Diagnostics)
 }
 
-// Update implements resource.Resource.
 func (r *objectResource) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
 	r.write(ctx, req.Plan, &resp.State, &resp.Diagnostics)
 }
@@ -70,7 +66,6 @@ func (r *objectResource) write(ctx context.Context, plan tfsdk.Plan, state *tfsd
 	}
 }
 
-// Read implements resource.Resource.
 func (r *objectResource) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
 	var state types.Object
 	resp.Diagnostics.Append(req.State.Get(ctx, &state)...)
@@ -92,7 +87,6 @@ func (r *objectResource) Read(ctx context.Context, req resource.ReadRequest, res
 	}
 }
 
-// Delete implements resource.Resource.
 func (r *objectResource) Delete(ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse) {
 	var id string
 	resp.Diagnostics.Append(req.State.GetAttribute(ctx, path.Root("id"), &id)...)

@@ -51,7 +51,6 @@ func Password(length int, withSymbols bool) (string, error) {
 	}
 }
 
-// pick returns a random character.
 func pick(alphabet string) byte {
 	i, err := rand.Int(rand.Reader, big.NewInt(int64(len(alphabet))))
 	if err != nil {

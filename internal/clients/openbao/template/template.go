@@ -83,7 +83,6 @@ func line(err error) string {
 	return ""
 }
 
-// allowed reports whether a node is supported.
 func allowed(n parse.Node) bool {
 	switch n := n.(type) {
 	case *parse.TextNode, *parse.CommentNode:

@@ -45,7 +45,6 @@ func Setup[T Object](object T, list xpresource.ManagedList) func(ctrl.Manager, s
 	return func(mgr ctrl.Manager, o setup.Options) error { return setupKind(mgr, o, object, list) }
 }
 
-// provider returns the configuration of upjet.
 var provider = sync.OnceValues(func() (*upjetconfig.Provider, error) { return config.Provider(context.Background()) })
 
 func setupKind[T Object](mgr ctrl.Manager, o setup.Options, object T, list xpresource.ManagedList) error {
@@ -76,15 +75,14 @@ func setupKind[T Object](mgr ctrl.Manager, o setup.Options, object T, list xpres
 }
 
 type connector[T Object] struct {
-	bao          *connect.OpenBao
-	kube         client.Client
-	owners       *owner.Resolver
-	controlPlane string
-	recorder     event.Recorder
-	resource     *upjetconfig.Resource
-	// policies is true if the reconciler supports management policies.
-	policies bool
-	log      logging.Logger
+	bao                       *connect.OpenBao
+	kube                      client.Client
+	owners                    *owner.Resolver
+	controlPlane              string
+	recorder                  event.Recorder
+	resource                  *upjetconfig.Resource
+	managementPoliciesEnabled bool
+	log                       logging.Logger
 }
 
 // NewConnector returns the connector of a kind. The live reader must not use a cache, because it
@@ -92,14 +90,14 @@ type connector[T Object] struct {
 func NewConnector[T Object](o setup.Options, r *upjetconfig.Resource, kube client.Client, live client.Reader,
 	e event.Recorder) managed.TypedExternalConnector[T] {
 	return &connector[T]{
-		bao:          o.OpenBao,
-		kube:         kube,
-		owners:       owner.NewResolver(live),
-		controlPlane: o.ControlPlane,
-		recorder:     e,
-		resource:     r,
-		policies:     o.Features == nil || o.Features.Enabled(feature.EnableBetaManagementPolicies),
-		log:          cmp.Or(o.Logger, logging.NewNopLogger()),
+		bao:                       o.OpenBao,
+		kube:                      kube,
+		owners:                    owner.NewResolver(live),
+		controlPlane:              o.ControlPlane,
+		recorder:                  e,
+		resource:                  r,
+		managementPoliciesEnabled: o.Features == nil || o.Features.Enabled(feature.EnableBetaManagementPolicies),
+		log:                       cmp.Or(o.Logger, logging.NewNopLogger()),
 	}
 }
 
@@ -113,7 +111,8 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		API: bao, mark: ownership.Mark{ControlPlane: c.controlPlane, Holder: string(mg.GetUID())}, adoptions: cfg.Server.Adoptions,
 		deleting: meta.WasDeleted(mg), observing: setup.OnlyObserves(mg),
 	}
-	// A deletion needs only the holder. The owning composite may be gone by then.
+	// Only a write needs the owner in the mark. A deletion compares just the holder, which is the UID
+	// of this managed resource, because the owning composite may be gone by then.
 	if !api.deleting && !api.observing {
 		id, err := c.owners.Of(ctx, mg, accessv1alpha1.CRDGroupVersion.WithKind(c.resource.Kind))
 		if err != nil {
@@ -122,9 +121,11 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 		api.mark.UID, api.mark.Namespace, api.mark.Name = string(id.UID), id.Namespace, id.Name
 	}
 	// Observe reports a changed external name in a condition, because a retry cannot help.
-	renameErr := c.setExternalName(ctx, mg, api)
-	if renameErr != nil && connect.ReasonOf(renameErr, "") != v1alpha1.ReasonExternalNameChanged {
-		return nil, renameErr
+	var renameErr error
+	if err := c.setExternalName(ctx, mg, api); connect.ReasonOf(err, "") == v1alpha1.ReasonExternalNameChanged {
+		renameErr = err
+	} else if err != nil {
+		return nil, err
 	}
 
 	setupFn := func(context.Context, client.Client, xpresource.Managed) (upjetterraform.Setup, error) {
@@ -133,7 +134,7 @@ func (c *connector[T]) Connect(ctx context.Context, mg T) (managed.TypedExternal
 	// The new store has no state of earlier reconciles, so upjet reads the server.
 	upjetClient, err := upjet.NewTerraformPluginFrameworkConnector(c.kube, setupFn, c.resource, upjet.NewOperationStore(c.log),
 		upjet.WithTerraformPluginFrameworkLogger(c.log),
-		upjet.WithTerraformPluginFrameworkManagementPolicies(c.policies),
+		upjet.WithTerraformPluginFrameworkManagementPolicies(c.managementPoliciesEnabled),
 	).Connect(ctx, mg)
 	if err != nil {
 		return nil, err

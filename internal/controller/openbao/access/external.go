@@ -34,7 +34,7 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	if e.renameErr != nil {
 		return e.waitForUser(mg, e.renameErr), nil //nolint:nilerr // The condition reports it.
 	}
-	o, err := e.observe(ctx, mg)
+	o, err := e.observeWithUpjet(ctx, mg)
 	switch {
 	case connect.ReasonOf(err, "") == v1alpha1.ReasonConflict:
 		return e.waitForUser(mg, err), nil
@@ -45,8 +45,8 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
 	}
 	o.ResourceUpToDate = o.ResourceUpToDate && !e.api.markOutdated // An update also writes the mark of ownership.
-	canUpdate := managed.NewManagementPoliciesResolver(e.policies, mg.GetManagementPolicies()).ShouldUpdate()
-	if o.ResourceUpToDate || !canUpdate {
+	canUpdate := managed.NewManagementPoliciesResolver(e.managementPoliciesEnabled, mg.GetManagementPolicies()).ShouldUpdate()
+	if o.ResourceUpToDate || !canUpdate { // Otherwise Update runs next, and sets Ready.
 		setup.Mark(mg, xpv2.Available())
 	}
 	return o, nil
@@ -58,12 +58,12 @@ func (e *external[T]) waitForUser(mg T, err error) managed.ExternalObservation {
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}
 }
 
-// observe calls upjet and restores the Ready condition, which upjet sets without the generation.
-func (e *external[T]) observe(ctx context.Context, mg T) (managed.ExternalObservation, error) {
-	ready := mg.GetCondition(xpv2.TypeReady)
+// observeWithUpjet calls upjet and undoes its change of Ready, which lacks the observed generation.
+func (e *external[T]) observeWithUpjet(ctx context.Context, mg T) (managed.ExternalObservation, error) {
+	previous := mg.GetCondition(xpv2.TypeReady)
 	o, err := e.upjet.Observe(ctx, mg)
-	if wasSet := ready.Status != corev1.ConditionUnknown || ready.Reason != ""; wasSet {
-		mg.SetConditions(ready)
+	if wasSet := previous.Status != corev1.ConditionUnknown || previous.Reason != ""; wasSet {
+		mg.SetConditions(previous)
 	}
 	o.ResourceLateInitialized = false // Values that the server chooses never go into the spec.
 	return o, e.cause(err)
@@ -95,9 +95,9 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 	if meta.GetExternalName(mg) == "" {
 		return managed.ExternalObservation{}, nil
 	}
-	o, err := e.observe(ctx, mg)
-	neverPermitted := openbao.IsPermissionDenied(err) && neverCreated(mg)
-	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || neverPermitted {
+	o, err := e.observeWithUpjet(ctx, mg)
+	deniedBeforeCreate := openbao.IsPermissionDenied(err) && neverCreated(mg)
+	if openbao.IsMountNotFound(err) || openbao.IsInvalid(err) || deniedBeforeCreate {
 		// The policy or role cannot exist, so there is nothing to delete.
 		return managed.ExternalObservation{}, nil
 	}
@@ -107,8 +107,8 @@ func (e *external[T]) observeDeleted(ctx context.Context, mg T) (managed.Externa
 // neverCreated reports whether no create was started. The runtime records the start in an
 // annotation.
 func neverCreated(mg Object) bool {
-	noResult := meta.GetExternalCreateSucceeded(mg).IsZero() && meta.GetExternalCreateFailed(mg).IsZero()
-	return mg.GetID() == "" && meta.GetExternalCreatePending(mg).IsZero() && noResult
+	return mg.GetID() == "" &&
+		meta.GetExternalCreatePending(mg).IsZero() && meta.GetExternalCreateSucceeded(mg).IsZero() && meta.GetExternalCreateFailed(mg).IsZero()
 }
 
 // cause replaces an error of upjet, which is only text, with the error of OpenBao that caused it.

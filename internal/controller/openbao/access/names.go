@@ -22,22 +22,19 @@ import (
 // reverted, and a deletion always uses the previous name.
 func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI) error {
 	name := meta.GetExternalName(mg)
-	previous, err := orphanedName(ctx, mg, api)
-	if err != nil {
+	previous, renamed, err := previousName(ctx, mg, api)
+	switch {
+	case err != nil:
 		return connect.WithReason(err, baosecret.ReasonOf(err))
-	}
-	if previous == "" {
-		if name != "" {
-			return nil
-		}
+	case !renamed && name == "":
 		// A namespace has no dots, so the default is unique.
 		return setup.SetExternalName(ctx, c.kube, mg, "terdut."+mg.GetNamespace()+"."+mg.GetName())
-	}
-	if meta.WasDeleted(mg) {
+	case !renamed:
+		return nil
+	case meta.WasDeleted(mg):
 		meta.SetExternalName(mg, previous)
 		return nil
-	}
-	if name == "" { // The annotation was removed: restore it.
+	case name == "": // The annotation was removed: restore it.
 		return setup.SetExternalName(ctx, c.kube, mg, previous)
 	}
 	err = fmt.Errorf("the external name cannot be changed from %q to %q: revert the annotation %s, or create another object", previous, name,
@@ -45,20 +42,19 @@ func (c *connector[T]) setExternalName(ctx context.Context, mg T, api *ownedAPI)
 	return connect.WithReason(err, v1alpha1.ReasonExternalNameChanged)
 }
 
-// orphanedName returns the name of the policy or role that the current external name would orphan, or
-// "". That is the one in the status, if it has another name, exists, and has this managed resource's
-// mark of ownership.
-func orphanedName(ctx context.Context, mg Object, api *ownedAPI) (string, error) {
+// previousName returns the name in the status if the external name was changed or removed since. It
+// counts as renamed only while that policy or role exists and belongs to this managed resource.
+func previousName(ctx context.Context, mg Object, api *ownedAPI) (name string, renamed bool, err error) {
 	previous := openbao.ObjectWithID(terraform.KindOf(mg.GetTerraformResourceType()), mg.GetID())
 	if previous.Name == "" || previous.Name == meta.GetExternalName(mg) || setup.OnlyObserves(mg) {
-		return "", nil
+		return "", false, nil
 	}
-	settings, err := api.API.ReadObject(ctx, previous)
+	settings, err := api.API.ReadObject(ctx, previous) // The inner API keeps the mark of ownership.
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
-		return "", nil
+		return "", false, nil
 	}
-	if err != nil || !api.mark.SameHolder(removeMark(previous.Kind, settings)) {
-		return "", err
+	if err != nil {
+		return "", false, err
 	}
-	return previous.Name, nil
+	return previous.Name, api.mark.SameHolder(removeMark(previous.Kind, settings)), nil
 }

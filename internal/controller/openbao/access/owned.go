@@ -12,8 +12,10 @@ import (
 )
 
 // This file keeps the provider from changing policies and roles of other owners. They have no
-// metadata, so the mark of ownership is an entry that grants nothing. A role has it as a token policy
-// that does not exist. A policy has it as the path of its first rule, which denies access.
+// metadata, so the provider stores a mark of ownership in an entry that grants nothing:
+//
+//	role:   token_policies = [..., "terdut-owner:..."], a policy that does not exist
+//	policy: path "terdut-owner:..." { capabilities = ["deny"] }, as the first line
 
 const markPrefix = "terdut-owner:"
 
@@ -40,7 +42,6 @@ func parseMark(s string) *ownership.Mark {
 	return &ownership.Mark{ControlPlane: parts[0], UID: parts[1], Holder: parts[2], Namespace: parts[3], Name: parts[4]}
 }
 
-// addMark adds a mark to the settings of an object.
 func addMark(object openbao.Object, s openbao.Settings, m *ownership.Mark) error {
 	if object.Kind != openbao.KindPolicy {
 		removeMark(object.Kind, s)
@@ -102,7 +103,7 @@ type ownedAPI struct {
 	markOutdated bool
 }
 
-// recordError stores and returns an error. NotFound is not stored: it is not a failure for Terraform.
+// recordError sets lastErr and returns err. nil and NotFound clear lastErr: neither fails in Terraform.
 func (o *ownedAPI) recordError(err error) error {
 	o.lastErr = err
 	if openbao.IsNotFound(err) {
@@ -111,7 +112,7 @@ func (o *ownedAPI) recordError(err error) error {
 	return err
 }
 
-// ReadObject implements terraform.API.
+// ReadObject implements terraform.API. It also checks ownership, for WriteObject and DeleteObject too.
 func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openbao.Settings, error) {
 	s, err := o.API.ReadObject(ctx, object)
 	if err != nil {
@@ -119,17 +120,16 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 	}
 	recorded := removeMark(object.Kind, s)
 	switch {
-	case o.deleting:
-		if !o.mark.SameHolder(recorded) { // Terraform does not delete an object that does not exist.
-			err = &openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"}
-		}
-	case o.observing: // Observing does not require ownership.
-	case o.mark.CanChange(recorded, object.Path(), o.adoptions):
-		o.markOutdated = recorded == nil || *recorded != o.mark
-	default:
-		err = o.mark.Conflict(recorded, object.Path(), "external name")
+	case o.deleting && !o.mark.SameHolder(recorded):
+		// Another managed resource wrote the object. Report it as missing, so that it is not deleted.
+		return s, o.recordError(&openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"})
+	case o.deleting, o.observing: // Nothing will be written, so the owner does not matter.
+		return s, o.recordError(nil)
+	case !o.mark.CanChange(recorded, object.Path(), o.adoptions):
+		return s, o.recordError(o.mark.Conflict(recorded, object.Path(), "external name"))
 	}
-	return s, o.recordError(err)
+	o.markOutdated = recorded == nil || *recorded != o.mark
+	return s, o.recordError(nil)
 }
 
 // WriteObject implements terraform.API. It adds the mark to the settings.

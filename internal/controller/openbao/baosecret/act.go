@@ -23,19 +23,18 @@ func (e *external) act(ctx context.Context, owner *ownership.Mark, p *plan) (kvS
 			return kvSecret{}, err
 		}
 	}
-	version := p.readVersion
-	if p.data != nil {
-		version++
-		if _, err := e.client.WriteData(ctx, e.mount, e.path, p.data, p.readVersion); err != nil {
-			e.cancelRotation(ctx, owner, p, err)
-			return kvSecret{}, err
-		}
+	if p.data == nil {
+		return e.read(ctx, p.readVersion)
 	}
-	secret, err := e.read(ctx, version)
-	if err == nil && p.data != nil {
-		err = e.changeTags(ctx, owner, secret.metadata, p.tagsAfterData)
+	if _, err := e.client.WriteData(ctx, e.mount, e.path, p.data, p.readVersion); err != nil {
+		e.cancelRotation(ctx, owner, p, err)
+		return kvSecret{}, err
 	}
-	return secret, err
+	secret, err := e.read(ctx, p.readVersion+1)
+	if err != nil {
+		return secret, err
+	}
+	return secret, e.changeTags(ctx, owner, secret.metadata, p.tagsAfterData)
 }
 
 // verifyMark verifies that the KV secret still has the mark of the owner, and the version that was
@@ -59,7 +58,7 @@ func (e *external) verifyMark(ctx context.Context, owner *ownership.Mark, p *pla
 	return nil
 }
 
-// changeTags changes the custom metadata of the KV secret if it still belongs to the owner.
+// changeTags changes the tags on the server and in m, if the KV secret still belongs to the owner.
 func (e *external) changeTags(ctx context.Context, owner *ownership.Mark, m *openbao.Metadata, changes map[string]string) error {
 	if !owner.SameOwner(recordedMark(m)) {
 		return nil
@@ -75,16 +74,16 @@ func (e *external) changeTags(ctx context.Context, owner *ownership.Mark, m *ope
 	return nil
 }
 
-// cancelRotation removes tagRotating if another client has changed the KV secret. Otherwise, the
-// next reconcile could mistake the version of that client for the result of the rotation. If the
-// tag is from an earlier plan, it remains, because that plan may have written the version.
+// cancelRotation removes tagRotating after another client has written a version first. With the tag,
+// the next reconcile could mistake that version for the result of the rotation. A tag that an
+// earlier plan wrote remains, because the unexpected version may be from that plan.
 func (e *external) cancelRotation(ctx context.Context, owner *ownership.Mark, p *plan, cause error) {
-	thisPlanWroteTag := p.rotation != "" && p.metadata != nil
+	thisPlanWroteTag := p.startedRotation != "" && p.metadata != nil
 	if !thisPlanWroteTag || ReasonOf(cause) != v1alpha1.ReasonCASMismatch {
 		return
 	}
 	// Best effort: the next reconcile compares the values.
-	if m, err := e.client.ReadMetadata(ctx, e.mount, e.path); err == nil && m.CustomMetadata[tagRotating] == p.rotation {
+	if m, err := e.client.ReadMetadata(ctx, e.mount, e.path); err == nil && m.CustomMetadata[tagRotating] == p.startedRotation {
 		_ = e.changeTags(ctx, owner, m, map[string]string{tagRotating: ""})
 	}
 }

@@ -63,7 +63,7 @@ func Setup(mgr ctrl.Manager, o setup.Options) error {
 			connect.KindClusterProviderConfig: &v1alpha1.ClusterProviderConfig{},
 		}),
 		setup.WatchSecrets(setup.Referrers(kube, &v1alpha1.BaoSecretList{}, index.BySecret)),
-		watchRoles,
+		watchUsers,
 	)
 }
 
@@ -77,9 +77,9 @@ func overdue(mg resource.Managed) bool {
 	return r != nil && r.MaxAge != nil && time.Since(s.GeneratedTime()) > r.MaxAge.Duration
 }
 
-// watchRoles reconciles a BaoSecret when a PGDatabase or PGLogin that uses it is removed, because its
+// watchUsers reconciles a BaoSecret when a PGDatabase or PGLogin that uses it is removed, because its
 // deletion can wait for that.
-func watchRoles(b *builder.Builder) {
+func watchUsers(b *builder.Builder) {
 	used := func(_ context.Context, o client.Object) []reconcile.Request {
 		var from postgresqlv1alpha1.PasswordSource
 		switch o := o.(type) {
@@ -132,7 +132,8 @@ func (c *connector) Connect(ctx context.Context, mg *v1alpha1.BaoSecret) (manage
 	cfg, client, err := c.bao.Connect(ctx, mg)
 	if err != nil {
 		if meta.WasDeleted(mg) && mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete {
-			// The KV secret is retained, so the server is not needed.
+			// The KV secret is retained, so the server is not needed. For a deleted object, Waiting
+			// reports no external resource, and the runtime removes the finalizer.
 			return connect.Waiting[*v1alpha1.BaoSecret](connect.ReasonConfigNotReady, ""), nil
 		}
 		return nil, err

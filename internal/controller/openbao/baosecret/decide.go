@@ -8,11 +8,10 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
-	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
-// Keys of the custom metadata, in addition to the mark of the owner. The provider does not change the
-// keys of other clients.
+// Tags are entries of a KV secret's custom metadata. The provider writes these, and the tags that name
+// the owner, which are called its mark. It does not change the tags of other clients.
 const (
 	// tagRotating is the rotation that was started, and tagRotated the last one that was completed.
 	tagRotating = "terdut-rotating"
@@ -22,8 +21,8 @@ const (
 	tagGenerated = "terdut-generated"
 )
 
-// A plan has up to three writes to a KV secret. Tags are entries of its custom metadata, and an empty
-// value removes a tag. The order lets the next reconcile finish an interrupted plan:
+// A plan has up to three writes to a KV secret. In a map of tags, an empty value removes the tag.
+// The order lets the next reconcile finish an interrupted plan:
 //
 //  1. metadata: the tags of the owner, and tagRotating, which announces a rotation.
 //  2. data: the new version.
@@ -34,8 +33,8 @@ type plan struct {
 	tagsAfterData map[string]string // Only set together with data.
 	// readVersion is the version that data replaces, for check-and-set. It is 0 if there is none.
 	readVersion int
-	// rotation is the value of tagRotating, if the plan rotates values.
-	rotation string
+	// startedRotation is the value of tagRotating, if the plan rotates values.
+	startedRotation string
 }
 
 func (p *plan) creates() bool { return p.readVersion == 0 }
@@ -45,14 +44,7 @@ func (p *plan) empty() bool   { return p.metadata == nil && p.data == nil }
 // and says what blocks all writes.
 func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name string) (*plan, error) {
 	params, secret, recorded := mg.Spec.ForProvider, f.kvSecret, recordedMark(f.kvSecret.metadata)
-	// An administrator can allow new values for lost data, in an adoption of the provider config. One
-	// for a missing KV secret (no mark) stays valid until data is written, even if an interrupted
-	// reconcile has already written the tags of the owner.
-	canRecreate := func(from *ownership.Mark) bool {
-		a := f.owner.Adoption(from, name, cfg.Server.Adoptions)
-		return a != nil && a.Recreate
-	}
-	recreate := canRecreate(recorded) || (secret.version() == 0 && canRecreate(nil))
+	recreate := canRecreate(f, name, cfg.Server.Adoptions)
 	loss := describeLoss(mg, secret)
 	switch {
 	case !f.canChange:
@@ -60,7 +52,7 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 	case loss != "" && !recreate:
 		return nil, connect.WithReason(fmt.Errorf("KV secret %q %s: restore it, or ask an administrator to allow a new KV secret with recreate "+
 			"in spec.adoptions of the provider config", name, loss), v1alpha1.ReasonDataLost)
-	case !f.allowed:
+	case f.namespaceDenied:
 		return nil, connect.WithReason(fmt.Errorf("ClusterProviderConfig %q does not allow new KV secrets in namespace %q: use another one, "+
 			"or ask an administrator to add the namespace to spec.allowedNamespaces", cfg.Object.GetName(), mg.GetNamespace()), v1alpha1.ReasonRefNotPermitted)
 	case f.sourceError != nil:
@@ -69,7 +61,7 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 
 	rot := planRotation(params, secret, f.owner, f.rotationWritten)
 	data, dataChanged, err := desired(values{
-		items: params.Data, current: secret.data, sources: f.sources, generatedHashes: recordedHashes(secret), rotate: rot.newValues, recreate: recreate,
+		items: params.Data, current: secret.data, sources: f.sources, generatedHashes: recordedHashes(secret), rotate: rot.due, recreate: recreate,
 	})
 	if err != nil {
 		return nil, connect.WithReason(err, connect.ReasonOf(err, v1alpha1.ReasonTemplateFailed))
@@ -77,27 +69,49 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 	return planWrites(params, f, rot, data, dataChanged), nil
 }
 
-// planWrites returns the plan that stores the data. rot has the tags that a rotation needs before and
-// after the data is written.
-func planWrites(params v1alpha1.BaoSecretParameters, f *facts, rot rotationPlan, data map[string]json.RawMessage, dataChanged bool) *plan {
-	p := &plan{readVersion: f.kvSecret.version()}
-	before := markTags(f.owner)
-	before[openbao.TagRetained] = "" // The KV secret has an owner, so it is not retained any more.
-	maps.Copy(before, rot.before)
-	rot.after[tagGenerated] = generatedTag(params.Data, data)
-
-	if dataChanged {
-		p.data, p.tagsAfterData = data, rot.after
-		p.rotation = rot.before[tagRotating]
-	} else {
-		if rot.newValues {
-			// The spec has no generated values to replace, so the current version completes the rotation.
-			markRotated(rot.after, newRotation(params.Rotation, p.readVersion).String())
-		}
-		maps.Copy(before, rot.after) // Without new data, the first write sets all tags.
+// canRecreate reports whether an administrator allows new values in place of lost data. That needs an
+// entry with recreate in spec.adoptions of the provider config. Each entry names a previous owner.
+func canRecreate(f *facts, name string, adoptions []v1alpha1.Adoption) bool {
+	fromRecordedOwner := f.owner.Adoption(recordedMark(f.kvSecret.metadata), name, adoptions)
+	if fromRecordedOwner != nil && fromRecordedOwner.Recreate {
+		return true
 	}
-	p.metadata = metadataWrite(f.kvSecret.metadata, before, params.MaxVersions)
-	return p
+	// The entry for a deleted KV secret names no previous owner. An interrupted reconcile may have
+	// written the owner's tags since, so that entry stays valid until the first version exists.
+	fromNoOwner := f.owner.Adoption(nil, name, adoptions)
+	return fromNoOwner != nil && fromNoOwner.Recreate && f.kvSecret.version() == 0
+}
+
+// planWrites returns the plan that stores the data and all tags.
+func planWrites(params v1alpha1.BaoSecretParameters, f *facts, rot rotationPlan, data map[string]json.RawMessage, dataChanged bool) *plan {
+	metadata, version := f.kvSecret.metadata, f.kvSecret.version()
+	ownerTags := markTags(f.owner)
+	ownerTags[openbao.TagRetained] = "" // The KV secret has an owner, so it is not retained any more.
+	dataTags := map[string]string{tagGenerated: generatedTag(params.Data, data)}
+	if dataChanged {
+		return &plan{
+			metadata: metadataWrite(metadata, mergeTags(ownerTags, rot.tagsBeforeData), params.MaxVersions),
+			data:     data, tagsAfterData: mergeTags(dataTags, rot.tagsAfterData),
+			readVersion: version, startedRotation: rot.tagsBeforeData[tagRotating],
+		}
+	}
+
+	// Without new data, one write sets all tags.
+	rotationTags := mergeTags(rot.tagsBeforeData, rot.tagsAfterData)
+	if rot.due {
+		// The spec has no generated values to replace, so the current version completes the rotation.
+		rotationTags = completionTags(newRotation(params.Rotation, version).String())
+	}
+	return &plan{metadata: metadataWrite(metadata, mergeTags(ownerTags, dataTags, rotationTags), params.MaxVersions), readVersion: version}
+}
+
+// mergeTags returns a new map with all tags. Later maps override earlier ones.
+func mergeTags(tagMaps ...map[string]string) map[string]string {
+	merged := map[string]string{}
+	for _, tags := range tagMaps {
+		maps.Copy(merged, tags)
+	}
+	return merged
 }
 
 // describeLoss returns how the data of the KV secret was lost, or "" if it was not.
@@ -119,9 +133,7 @@ func metadataWrite(m *openbao.Metadata, changes map[string]string, maxVersions *
 	if m == nil {
 		m = &openbao.Metadata{}
 	}
-	tags := map[string]string{}
-	maps.Copy(tags, m.CustomMetadata)
-	maps.Copy(tags, changes)
+	tags := mergeTags(m.CustomMetadata, changes)
 	maps.DeleteFunc(tags, func(_, v string) bool { return v == "" })
 	if maps.Equal(m.CustomMetadata, tags) && (maxVersions == nil || int(*maxVersions) == m.MaxVersions) {
 		return nil

@@ -80,7 +80,7 @@ func TestRotate(t *testing.T) {
 				t.Fatal(err)
 			}
 			got := planRotation(p, r, self, rotated)
-			if diff := cmp.Diff(tc.want, want{got.newValues, got.before, got.after}, cmpopts.EquateEmpty()); diff != "" {
+			if diff := cmp.Diff(tc.want, want{got.due, got.tagsBeforeData, got.tagsAfterData}, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("planRotation(...): -want, +got:\n%s", diff)
 			}
 		})
@@ -133,10 +133,10 @@ func TestScheduledRotation(t *testing.T) {
 			want bool
 		}{{nil, false}, {first, true}, {first, false}, {nil, false}, {second, true}, {second, false}} {
 			got := planRotation(v1alpha1.BaoSecretParameters{Rotation: &v1alpha1.Rotation{Trigger: trigger, ScheduledTime: step.at}}, r, self, false)
-			if got.newValues != step.want {
-				t.Errorf("trigger %q, step %d: new values: got %t, want %t", trigger, i, got.newValues, step.want)
+			if got.due != step.want {
+				t.Errorf("trigger %q, step %d: new values: got %t, want %t", trigger, i, got.due, step.want)
 			}
-			maps.Copy(r.metadata.CustomMetadata, got.after)
+			maps.Copy(r.metadata.CustomMetadata, got.tagsAfterData)
 		}
 	}
 }

@@ -18,19 +18,23 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// mustDelete reports whether the KV secret must be deleted before the finalizer is removed.
-func (e *external) mustDelete(ctx context.Context, mg *v1alpha1.BaoSecret) (bool, error) {
+// observeDeleted reports whether the finalizer must stay, because the KV secret is still to be deleted.
+// If the deletion policy retains the KV secret, it marks it as retained instead.
+func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (mustDelete bool, err error) {
 	// If the composite still exists, Crossplane creates the object again, and the new object adopts
 	// the KV secret.
-	ownerAlive, err := e.owners.Alive(ctx, mg)
-	if mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete {
-		if err == nil && !ownerAlive {
-			e.retainUnlessEmpty(ctx, mg)
-		}
-		return false, nil
-	}
-	if err != nil || ownerAlive {
+	willBeRecreated, err := e.owners.Alive(ctx, mg)
+	retains := mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete
+	switch {
+	case err != nil && retains:
+		return false, nil //nolint:nilerr // Marking is best effort, and must not block the deletion.
+	case err != nil:
 		return false, err
+	case willBeRecreated:
+		return false, nil
+	case retains:
+		e.retainUnlessEmpty(ctx, mg)
+		return false, nil
 	}
 
 	users, err := e.users(ctx, mg)
@@ -49,8 +53,12 @@ func (e *external) mustDelete(ctx context.Context, mg *v1alpha1.BaoSecret) (bool
 // Delete deletes the KV secret with all versions, after it has checked the users and the owner
 // again.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalDelete, error) {
-	if users, err := e.users(ctx, mg); err != nil || len(users) > 0 {
+	users, err := e.users(ctx, mg)
+	if err != nil {
 		return managed.ExternalDelete{}, err
+	}
+	if len(users) > 0 {
+		return managed.ExternalDelete{}, nil // observeDeleted reports the wait.
 	}
 	defer e.lock()()
 
@@ -70,9 +78,12 @@ func (e *external) heldMetadata(ctx context.Context, mg *v1alpha1.BaoSecret) (*o
 	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
 		return nil, nil
 	}
-	self := ownership.Mark{ControlPlane: e.controlPlane, Holder: string(mg.GetUID())}
-	if err != nil || !self.SameHolder(recordedMark(m)) {
+	if err != nil {
 		return nil, err
+	}
+	self := ownership.Mark{ControlPlane: e.controlPlane, Holder: string(mg.GetUID())}
+	if !self.SameHolder(recordedMark(m)) {
+		return nil, nil
 	}
 	return m, nil
 }
@@ -85,8 +96,8 @@ func (e *external) retainUnlessEmpty(ctx context.Context, mg *v1alpha1.BaoSecret
 	if err != nil || m == nil {
 		return
 	}
-	if m.CurrentVersion == 0 && !wasCreated(mg) { // A standby node may not have the first version yet.
-		// There is no data to retain.
+	// Version 0 alone is not enough, because a standby node may not show the first version yet.
+	if neverHadData := m.CurrentVersion == 0 && !wasCreated(mg); neverHadData {
 		_ = e.client.DeleteMetadata(ctx, e.mount, e.path)
 		return
 	}
@@ -102,7 +113,6 @@ type user struct {
 	kind string
 }
 
-// users returns the users of the KV secret.
 func (e *external) users(ctx context.Context, mg *v1alpha1.BaoSecret) ([]user, error) {
 	databases, logins := &postgresqlv1alpha1.PGDatabaseList{}, &postgresqlv1alpha1.PGLoginList{}
 	var out []user

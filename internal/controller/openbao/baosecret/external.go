@@ -31,11 +31,11 @@ var upToDate = managed.ExternalObservation{ResourceExists: true, ResourceUpToDat
 
 func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(mg) {
-		exists, err := e.mustDelete(ctx, mg)
+		mustDelete, err := e.observeDeleted(ctx, mg)
 		if err != nil {
 			return managed.ExternalObservation{}, e.fail(mg, err)
 		}
-		return managed.ExternalObservation{ResourceExists: exists, ResourceUpToDate: exists}, nil
+		return managed.ExternalObservation{ResourceExists: mustDelete, ResourceUpToDate: mustDelete}, nil
 	}
 	f, err := e.gather(ctx, mg)
 	if err != nil {
@@ -50,22 +50,21 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 		return upToDate, nil
 	}
 	p, blocker := decide(mg, f, e.cfg, e.name)
-	if blocker == nil && (p.creates() || !p.empty()) {
-		blocker = e.checkRestoredCopy(ctx, mg, p)
-		if blocker != nil && ReasonOf(blocker) != v1alpha1.ReasonRestoredCopy {
-			return managed.ExternalObservation{}, e.fail(mg, blocker)
-		}
+	if blocker != nil {
+		return e.reportBlocked(mg, blocker), nil //nolint:nilerr // The conditions report it.
 	}
-	switch {
-	case blocker != nil:
-		e.reportBlocked(mg, blocker)
-		return upToDate, nil //nolint:nilerr // The conditions report it. The runtime must not call Create or Update.
+	if !p.creates() && p.empty() {
+		reportStored(mg)
+		return upToDate, nil
+	}
+	switch err := e.checkRestoredCopy(ctx, mg, p); {
+	case ReasonOf(err) == v1alpha1.ReasonRestoredCopy:
+		return e.reportBlocked(mg, err), nil
+	case err != nil:
+		return managed.ExternalObservation{}, e.fail(mg, err)
 	case p.creates():
 		reportCreating(mg)
 		return managed.ExternalObservation{ResourceUpToDate: true}, nil
-	case p.empty():
-		reportStored(mg)
-		return upToDate, nil
 	}
 	return managed.ExternalObservation{ResourceExists: true}, nil // Update sets the conditions.
 }
@@ -75,17 +74,17 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 // uses the KV secret, and fails with ReasonRestoredCopy if another copy of this cluster uses that server.
 // While a server does not answer, a plan can create data but not replace it.
 func (e *external) checkRestoredCopy(ctx context.Context, mg *v1alpha1.BaoSecret, p *plan) error {
-	dependents, err := e.users(ctx, mg)
+	users, err := e.users(ctx, mg)
 	if err != nil {
 		return err
 	}
 	replacesData := !p.creates() && p.data != nil
-	for _, d := range dependents {
-		switch err := e.checkCopy(ctx, d.ModernManaged); {
+	for _, u := range users {
+		switch err := e.checkCopy(ctx, u.ModernManaged); {
 		case errors.Is(err, postgresql.ErrRestoredCopy):
 			return connect.WithReason(err, v1alpha1.ReasonRestoredCopy)
 		case err != nil && replacesData:
-			return connect.WithReason(fmt.Errorf("the KV secret is not changed until the server of %s %q answers: %w", d.kind, d.GetName(), err),
+			return connect.WithReason(fmt.Errorf("the KV secret is not changed until the server of %s %q answers: %w", u.kind, u.GetName(), err),
 				v1alpha1.ReasonDatabaseUnreachable)
 		}
 	}
@@ -111,40 +110,39 @@ func (e *external) Disconnect(context.Context) error { return nil }
 // acts. It starts again if another client changes the KV secret in the meantime.
 func (e *external) apply(ctx context.Context, mg *v1alpha1.BaoSecret) error {
 	defer e.lock()()
-	const attempts = 3
-	var err error
-	for range attempts {
-		var f *facts
-		if f, err = e.gather(ctx, mg); err != nil {
+	const maxAttempts = 3
+	for attempt := 1; ; attempt++ {
+		f, err := e.gather(ctx, mg)
+		if err != nil {
 			return e.fail(mg, err)
 		}
 		p, blocker := decide(mg, f, e.cfg, e.name)
 		if blocker != nil {
 			return blocker
 		}
-		var r kvSecret
-		if r, err = e.act(ctx, f.owner, p); err == nil {
-			e.reportStatus(mg, r)
+		secret, err := e.act(ctx, f.owner, p)
+		if err == nil {
+			e.reportStatus(mg, secret)
 			return nil
 		}
-		if err = e.fail(mg, err); ReasonOf(err) != v1alpha1.ReasonCASMismatch {
+		err = e.fail(mg, err)
+		if ReasonOf(err) != v1alpha1.ReasonCASMismatch || attempt == maxAttempts {
 			return err
 		}
 	}
-	return err
 }
 
-// lock locks the KV secret, and returns the function that unlocks it. OpenBao before 2.4 has no
+// lock keeps other reconciles from writing the KV secret, because OpenBao before 2.4 has no
 // check-and-set for metadata. The key includes the address, so that an unresponsive server does not
 // block the same path on other servers.
 func (e *external) lock() (unlock func()) {
 	key, unlocked := e.cfg.Server.Address+"/"+e.name, make(chan struct{})
 	for {
-		other, locked := e.locks.LoadOrStore(key, unlocked)
-		if !locked {
+		otherUnlocked, heldByOther := e.locks.LoadOrStore(key, unlocked)
+		if !heldByOther {
 			break
 		}
-		<-other.(chan struct{})
+		<-otherUnlocked.(chan struct{})
 	}
 	return func() {
 		e.locks.Delete(key)

@@ -19,12 +19,13 @@ import (
 
 // facts are all data that decide needs.
 type facts struct {
+	// owner is the mark of ownership that this BaoSecret writes.
 	owner    *ownership.Mark
 	kvSecret kvSecret
 	// canChange is true unless the KV secret belongs to another owner, and cannot be adopted.
 	canChange bool
-	// allowed is true if the provider config allows new KV secrets in the namespace.
-	allowed bool
+	// namespaceDenied is true if the KV secret is new, and the provider config excludes the namespace.
+	namespaceDenied bool
 	// sources are the values from Secrets, by key.
 	sources map[string]string
 	// sourceError is the error of a Secret that is missing or invalid.
@@ -41,18 +42,21 @@ type kvSecret struct {
 }
 
 // version returns the current version, or 0.
-func (r kvSecret) version() int {
-	if r.metadata == nil {
+func (s kvSecret) version() int {
+	if s.metadata == nil {
 		return 0
 	}
-	return r.metadata.CurrentVersion
+	return s.metadata.CurrentVersion
 }
 
 func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, error) {
-	f := &facts{allowed: true}
-	var err error
-	if f.kvSecret, err = e.read(ctx, recentVersion(mg)); err != nil || setup.OnlyObserves(mg) {
-		return f, err
+	secret, err := e.read(ctx, recentVersion(mg))
+	if err != nil {
+		return nil, err
+	}
+	f := &facts{kvSecret: secret}
+	if setup.OnlyObserves(mg) { // Nothing is decided, so the other facts are not needed.
+		return f, nil
 	}
 	if f.owner, err = e.desiredMark(ctx, mg); err != nil {
 		return nil, err
@@ -61,9 +65,11 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.BaoSecret) (*facts, 
 		return nil, err
 	}
 	if f.kvSecret.metadata == nil && !wasCreated(mg) {
-		if f.allowed, err = connect.Allows(ctx, e.kube, e.cfg.AllowedNamespaces, mg.GetNamespace()); err != nil {
+		allowed, err := connect.Allows(ctx, e.kube, e.cfg.AllowedNamespaces, mg.GetNamespace())
+		if err != nil {
 			return nil, err
 		}
+		f.namespaceDenied = !allowed
 	}
 	f.sources, err = e.sources(ctx, mg)
 	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, errNotText) {

@@ -12,11 +12,11 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
-// A KV secret has the mark of its owner in tags, which are entries of its custom metadata.
+// A KV secret has a mark of ownership in tags, which are entries of its custom metadata. The mark
+// names the owner, usually a composite, and the holder: the BaoSecret that acts for the owner.
 
 const managedBy = "provider-terdut"
 
-// markTags returns the tags that store a mark.
 func markTags(m *ownership.Mark) map[string]string {
 	return map[string]string{
 		openbao.TagManagedBy:    managedBy,
@@ -38,7 +38,6 @@ func recordedMark(m *openbao.Metadata) *ownership.Mark {
 	return &ownership.Mark{ControlPlane: t[openbao.TagControlPlane], UID: t[openbao.TagOwnerUID], Namespace: namespace, Name: name, Holder: t[openbao.TagHolder]}
 }
 
-// desiredMark returns the mark that a BaoSecret writes.
 func (e *external) desiredMark(ctx context.Context, mg *v1alpha1.BaoSecret) (*ownership.Mark, error) {
 	o, err := e.owners.Of(ctx, mg, v1alpha1.BaoSecretGroupVersionKind)
 	if err != nil {
@@ -53,10 +52,11 @@ func (e *external) canChange(ctx context.Context, owner *ownership.Mark, m *open
 	if m == nil || owner.CanChange(recorded, e.name, e.cfg.Server.Adoptions) {
 		return true, nil
 	}
-	// An administrator can also allow all owners to adopt the KV secrets that their predecessors retained.
-	allowed := len(commonv1alpha1.Adopted(e.cfg.Server.Adoptions, commonv1alpha1.AdoptionFromRetained)) > 0
+	// An administrator can also let a recreated owner adopt the KV secret that its predecessor, a
+	// deleted owner with the same name, has retained.
+	adoptsRetained := len(commonv1alpha1.Adopted(e.cfg.Server.Adoptions, commonv1alpha1.AdoptionFromRetained)) > 0
 	retained := recorded != nil && m.CustomMetadata[openbao.TagRetained] != ""
-	if !allowed || !retained || owner.Namespace == "" || !isPredecessor(recorded, owner) {
+	if !adoptsRetained || !retained || owner.Namespace == "" || !isPredecessor(recorded, owner) {
 		return false, nil
 	}
 	// A KV secret that is older than the namespace belongs to a previous namespace of that name.
@@ -65,7 +65,7 @@ func (e *external) canChange(ctx context.Context, owner *ownership.Mark, m *open
 }
 
 // isPredecessor reports whether the recorded owner had the same namespace and name. Both owners must
-// be composites, or both must be BaoSecrets without a composite.
+// be composites, or both must be standalone BaoSecrets, which are their own owner and holder.
 func isPredecessor(recorded, owner *ownership.Mark) bool {
 	wasStandalone, isStandalone := recorded.Holder == recorded.UID, owner.Holder == owner.UID
 	return recorded.ControlPlane == owner.ControlPlane && recorded.Owner() == owner.Owner() && wasStandalone == isStandalone

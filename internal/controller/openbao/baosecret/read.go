@@ -29,7 +29,8 @@ func retryStale(read func() error) error {
 	return retry.OnError(backoff, func(err error) bool { return errors.Is(err, errStale) }, read)
 }
 
-// recentVersion returns the version that was written within maxStandbyLag, or 0.
+// recentVersion returns the version that was written within maxStandbyLag, or 0 if there is none.
+// Right after Create, the status has no version yet, but version 1 exists.
 func recentVersion(mg *v1alpha1.BaoSecret) int {
 	written := meta.GetExternalCreateSucceeded(mg)
 	if t := mg.Status.AtProvider.CreatedTime; t != nil {
@@ -66,7 +67,7 @@ func (e *external) readOnce(ctx context.Context) (kvSecret, error) {
 	switch d, err := e.client.ReadData(ctx, e.mount, e.path, m.CurrentVersion); {
 	case openbao.IsDeleted(err):
 		return kvSecret{metadata: m}, nil
-	case openbao.IsNotFound(err): // The metadata has this version, so another node has answered.
+	case openbao.IsNotFound(err): // The metadata lists this version, so a standby node has answered.
 		return kvSecret{}, errStale
 	case err != nil:
 		return kvSecret{}, err

@@ -50,48 +50,46 @@ func requestsNothing(r *v1alpha1.Rotation) bool {
 	return r.Trigger == "" && r.ScheduledTime == nil && r.LeakedAt == nil
 }
 
-// rotationPlan has the changes of the custom metadata before and after the data is written. An
-// empty value removes a key.
+// A rotationPlan has the changes of the tags, which are entries of the custom metadata. An empty
+// value removes a tag.
 type rotationPlan struct {
-	// newValues is true if the generated values are replaced.
-	newValues     bool
-	before, after map[string]string
+	// due is true if the generated values must be replaced now.
+	due                           bool
+	tagsBeforeData, tagsAfterData map[string]string
 }
 
-// planRotation decides whether the generated values are replaced. alreadyWritten is true if an
-// interrupted rotation has written the new values.
+// planRotation decides whether a rotation is due. It is due only if no earlier case satisfies the
+// request. alreadyWritten is true if an interrupted rotation has written the new values.
 func planRotation(p v1alpha1.BaoSecretParameters, secret kvSecret, owner *ownership.Mark, alreadyWritten bool) rotationPlan {
-	plan := rotationPlan{before: map[string]string{}, after: map[string]string{}}
-	if p.Rotation == nil || requestsNothing(p.Rotation) {
-		return plan
+	request := p.Rotation
+	if request == nil || requestsNothing(request) {
+		return rotationPlan{}
 	}
 	last, hasLast := rotationOf(secret.metadata, tagRotated)
-	adoptedWithoutLeak := ownerChanged(recordedMark(secret.metadata), owner) && !commonv1alpha1.Later(p.Rotation.LeakedAt, last.LeakedAt)
+	adopting := ownerChanged(recordedMark(secret.metadata), owner)
+	newLeak := commonv1alpha1.Later(request.LeakedAt, last.LeakedAt)
 	switch {
-	case hasLast && last.fulfils(p.Rotation):
-		plan.before[tagRotating] = "" // The request is fulfilled. Remove what an abandoned rotation has left.
-	case secret.version() == 0, adoptedWithoutLeak:
-		// Record the request as fulfilled by the adopted version, or by version 1, which is written next.
-		markRotated(plan.before, newRotation(p.Rotation, max(secret.version(), 1)).String())
+	case hasLast && last.fulfils(request): // Only remove the tag of an abandoned rotation, if any.
+		return rotationPlan{tagsBeforeData: map[string]string{tagRotating: ""}}
+	case secret.version() == 0: // Version 1, which is written next, has new values anyway.
+		return rotationPlan{tagsBeforeData: completionTags(newRotation(request, 1).String())}
+	case adopting && !newLeak: // A new owner keeps the values that it adopts, unless they have leaked.
+		return rotationPlan{tagsBeforeData: completionTags(newRotation(request, secret.version()).String())}
 	case alreadyWritten:
-		markRotated(plan.after, secret.metadata.CustomMetadata[tagRotating])
-	default:
-		next := newRotation(p.Rotation, secret.version()+1).String()
-		plan.newValues = true
-		plan.before[tagRotating] = next
-		markRotated(plan.after, next)
+		return rotationPlan{tagsAfterData: completionTags(secret.metadata.CustomMetadata[tagRotating])}
 	}
-	return plan
+	next := newRotation(request, secret.version()+1).String()
+	return rotationPlan{due: true, tagsBeforeData: map[string]string{tagRotating: next}, tagsAfterData: completionTags(next)}
 }
 
-// markRotated adds the changes of the tags that record a rotation as complete.
-func markRotated(tags map[string]string, rotation string) {
-	tags[tagRotating], tags[tagRotated] = "", rotation
+// completionTags returns the changes of the tags that record a rotation as complete.
+func completionTags(rotation string) map[string]string {
+	return map[string]string{tagRotating: "", tagRotated: rotation}
 }
 
-// rotationWritten reports whether an interrupted rotation has written its version: all generated
-// values differ from the previous version. If one of the versions cannot be read any more, it is
-// true, because a second rotation is worse than a missing one.
+// rotationWritten reports whether an interrupted rotation has written its version. Another client
+// could have written that version, so all generated values must differ from the previous version.
+// If either version is gone, it returns true, because a second rotation is worse than a missing one.
 func (e *external) rotationWritten(ctx context.Context, p v1alpha1.BaoSecretParameters, secret kvSecret) (bool, error) {
 	started, ok := rotationOf(secret.metadata, tagRotating)
 	interrupted := ok && p.Rotation != nil && started.fulfils(p.Rotation)
@@ -112,15 +110,17 @@ func (e *external) rotationWritten(ctx context.Context, p v1alpha1.BaoSecretPara
 		}
 		versions[i] = d
 	}
-	for _, i := range p.Data {
-		if i.Generate == nil {
-			continue
-		}
-		before, existed := versions[0].Text(i.Key)
-		after, exists := versions[1].Text(i.Key)
-		if replaced := exists && after != before; existed && !replaced {
-			return false, nil
+	return replacesAllGenerated(p.Data, versions[0], versions[1]), nil
+}
+
+// replacesAllGenerated reports whether each generated value in previous has another value in next.
+func replacesAllGenerated(items []v1alpha1.DataItem, previous, next *openbao.Data) bool {
+	for _, i := range items {
+		oldValue, existed := previous.Text(i.Key)
+		newValue, exists := next.Text(i.Key)
+		if i.Generate != nil && existed && (!exists || newValue == oldValue) {
+			return false
 		}
 	}
-	return true, nil
+	return true
 }

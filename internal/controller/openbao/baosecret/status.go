@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/meta"
+	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -59,19 +60,20 @@ func reportContent(o *v1alpha1.BaoSecretObservation, previous v1alpha1.BaoSecret
 	if v, ok := secret.metadata.Current(); ok {
 		o.CreatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
 	}
-	// A new KV secret gets the tag before its first version, so that version may not exist yet.
-	if last, ok := rotationOf(secret.metadata, tagRotated); ok && secret.version() >= last.Version {
-		o.RotationTrigger, o.RotationScheduledTime, o.RotationLeakedAt = last.Trigger, last.ScheduledTime, last.LeakedAt
-		sameRequest := previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime)
-		if v, exists := secret.metadata.Versions[last.Version]; exists && last.Version > 1 { // Version 1 is not a rotation.
-			o.RotatedTime = ptr.To(metav1.Unix(v.Created.Unix(), 0))
-		} else if sameRequest {
-			o.RotatedTime = previous.RotatedTime // The server may have pruned the version.
-		}
+	last, ok := rotationOf(secret.metadata, tagRotated)
+	if !ok || secret.version() < last.Version { // A new KV secret gets the tag before its first version.
+		return
+	}
+	o.RotationTrigger, o.RotationScheduledTime, o.RotationLeakedAt = last.Trigger, last.ScheduledTime, last.LeakedAt
+	rotatedVersion, exists := secret.metadata.Versions[last.Version]
+	alreadyReported := previous.RotationTrigger == last.Trigger && previous.RotationScheduledTime.Equal(last.ScheduledTime)
+	if exists && last.Version > 1 { // Version 1 has the initial values, so it is not a rotation.
+		o.RotatedTime = ptr.To(metav1.Unix(rotatedVersion.Created.Unix(), 0))
+	} else if alreadyReported { // The server prunes old versions, so keep the time in the status.
+		o.RotatedTime = previous.RotatedTime
 	}
 }
 
-// dataURL returns the URL of the data in the API of OpenBao.
 func dataURL(address, mount, path string) string {
 	segments := strings.Split(mount+"/data/"+path, "/")
 	for i := range segments {
@@ -80,11 +82,13 @@ func dataURL(address, mount, path string) string {
 	return strings.TrimSuffix(address, "/") + "/v1/" + strings.Join(segments, "/")
 }
 
-// reportBlocked sets the conditions for an error that blocks all writes.
-func (e *external) reportBlocked(mg *v1alpha1.BaoSecret, blocker error) {
+// reportBlocked sets the conditions for an error that blocks all writes. It returns an observation
+// that keeps the runtime from calling Create or Update.
+func (e *external) reportBlocked(mg *v1alpha1.BaoSecret, blocker error) managed.ExternalObservation {
 	reason := ReasonOf(blocker)
 	setup.Report(mg, e.recorder, setup.Condition(v1alpha1.TypeKVSecretReady, corev1.ConditionFalse, reason, blocker.Error()))
 	setup.Mark(mg, setup.NotReady(reason, blocker.Error()))
+	return upToDate
 }
 
 func reportCreating(mg *v1alpha1.BaoSecret) {

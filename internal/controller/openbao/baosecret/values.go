@@ -66,25 +66,26 @@ func desired(v values) (map[string]json.RawMessage, bool, error) {
 	data, changed := map[string]json.RawMessage{}, false
 	maps.Copy(data, v.current)
 	for key, text := range texts {
-		if current, ok := v.text(key); !ok || current != text {
+		if current, ok := v.currentText(key); !ok || current != text {
 			data[key], changed = openbao.Text(text), true
 		}
 	}
 	return data, changed, nil
 }
 
-func (v values) text(key string) (string, bool) { return (&openbao.Data{Values: v.current}).Text(key) }
+func (v values) currentText(key string) (string, bool) {
+	return (&openbao.Data{Values: v.current}).Text(key)
+}
 
 // generated returns the current value of a generated key, or a new one. It fails if the current
 // value was lost, because applications can still use that value.
 func (v values) generated(i v1alpha1.DataItem) (string, error) {
-	current, _ := v.text(i.Key)
-	_, exists := v.current[i.Key]
-	if current != "" && !v.rotate {
+	if current, _ := v.currentText(i.Key); current != "" && !v.rotate {
 		return current, nil
 	}
-	hadValue := exists || slices.Contains(v.generatedHashes, keyHash(i.Key))
-	if hadValue && !v.rotate && !v.recreate {
+	_, keyExists := v.current[i.Key] // Its value can be empty, or not a string.
+	hadValue := keyExists || slices.Contains(v.generatedHashes, keyHash(i.Key))
+	if mayReplace := v.rotate || v.recreate; hadValue && !mayReplace {
 		err := fmt.Errorf("generated key %q was removed from the KV secret, or is not a string: restore an earlier version, rotate the KV secret, "+
 			"or ask an administrator to allow a new value with recreate in spec.adoptions of the provider config", i.Key)
 		return "", connect.WithReason(err, v1alpha1.ReasonDataLost)

@@ -46,7 +46,8 @@ func (m *Mark) CanChange(recorded *Mark, path string, adoptions []v1alpha1.Adopt
 	return m.SameOwner(recorded) || migrated || m.Adoption(recorded, path, adoptions) != nil
 }
 
-// Adoption returns the entry that gives the external resource at a path to the owner, or nil.
+// Adoption returns the entry of spec.adoptions that transfers the external resource at a path from
+// the recorded owner to this one, or nil.
 func (m *Mark) Adoption(recorded *Mark, path string, adoptions []v1alpha1.Adoption) *v1alpha1.Adoption {
 	want := m.entry(recorded, path)
 	for _, a := range adoptions {
