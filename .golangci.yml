@@ -72,7 +72,7 @@ linters:
         consume:
           files: ["**/internal/contract/consume/*.go", "!$test"]
           list-mode: strict
-          allow: [cmp$, fmt$, path$, slices$, strings$, k8s.io/api/core/v1$, github.com/ryuvia/provider-terdut/internal/contract$,
+          allow: [cmp$, fmt$, maps$, path$, slices$, strings$, k8s.io/api/core/v1$, github.com/ryuvia/provider-terdut/internal/contract$,
             github.com/ryuvia/provider-terdut/apis/secrets/v1alpha1$]
     gocognit:
       min-complexity: 30

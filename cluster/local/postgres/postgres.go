@@ -118,7 +118,10 @@ func (s *Server) Upgrade(ctx context.Context, major int) (err error) {
 		return err
 	}
 	s.Stop()
-	if err := errors.Join(os.Rename(s.dataDir(), oldData), s.initialise(ctx)); err != nil {
+	if err := os.Rename(s.dataDir(), oldData); err != nil {
+		return err
+	}
+	if err := s.initialise(ctx); err != nil {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, "pg_upgrade"), "--link", "--no-sync", "--socketdir=/tmp", "-U", s.Superuser,

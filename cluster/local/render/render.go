@@ -110,7 +110,10 @@ func (r *Renderer) startFunction(ctx context.Context, name string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	r.addresses[name] = address
 	r.processes = append(r.processes, p)
-	return address, p.WaitForPort(ctx, address)
+	if err := p.WaitForPort(ctx, address); err != nil {
+		return "", err
+	}
+	r.addresses[name] = address
+	return address, nil
 }

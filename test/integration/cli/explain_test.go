@@ -157,7 +157,8 @@ func testExplain(t *testing.T, plane *local.Plane, kube client.Client) {
 			kind, _, _ := strings.Cut(found[0].Source, " ")
 			want, next, _ := strings.Cut(p.want, ": ")
 			advice := found[0].Action + "\n" + found[0].Command
-			if got := strings.Join([]string{kind, found[0].Reason, found[0].Impact}, " "); got != want || !strings.Contains(advice, next) || !strings.Contains(text, next) {
+			got := strings.Join([]string{kind, found[0].Reason, found[0].Impact}, " ")
+			if got != want || !strings.Contains(advice, next) || !strings.Contains(text, next) {
 				t.Errorf("want %s, got %s:\n%s", p.want, got, text)
 			}
 		})

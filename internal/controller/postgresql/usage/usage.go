@@ -151,7 +151,7 @@ func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatab
 		counted, err = instance.Usage(counting, m.controlPlane)
 	}
 	if err != nil {
-		m.storeConnections(databases, nil) // All measurements are outdated.
+		m.markOutdated(databases)
 		return err
 	}
 	started := time.Now()
@@ -162,6 +162,17 @@ func (m *Meter) measureServer(ctx context.Context, databases []*v1alpha1.PGDatab
 		m.measureSize(ctx, instance, database, entry)
 	}
 	return nil
+}
+
+// markOutdated hides the measurements of the databases until their server answers again.
+func (m *Meter) markOutdated(databases []*v1alpha1.PGDatabase) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, db := range databases {
+		if entry := m.last[db.UID]; entry != nil {
+			entry.outdated = true
+		}
+	}
 }
 
 // storeConnections updates the measurements of the databases. It returns those whose size is due, by
@@ -175,10 +186,14 @@ func (m *Meter) storeConnections(databases []*v1alpha1.PGDatabase, counted []pos
 	defer m.mu.Unlock()
 	for _, db := range databases {
 		u, found := byHolder[db.UID]
+		if !found {
+			delete(m.last, db.UID) // It was not created yet, or was lost.
+			continue
+		}
 		entry := cmp.Or(m.last[db.UID], &measurement{})
-		entry.Connections, entry.ConnectionLimit, entry.outdated = u.Connections, max(u.ConnectionLimit, 0), !found
+		entry.Connections, entry.ConnectionLimit, entry.outdated = u.Connections, max(u.ConnectionLimit, 0), false
 		m.last[db.UID] = entry
-		if found && !time.Now().Before(entry.sizeDue) {
+		if !time.Now().Before(entry.sizeDue) {
 			due[u.Database] = entry
 		}
 	}

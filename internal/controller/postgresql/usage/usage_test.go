@@ -129,6 +129,14 @@ func TestMeter(t *testing.T) {
 	m.measure(t.Context())
 	check("reachable again", both(4), once)
 
+	all := s.usage
+	s.usage = all[1:]
+	m.measure(t.Context())
+	s.usage = all
+	m.measure(t.Context())
+	once["shop_orders"]++
+	check("a database that was lost and recreated is measured again", both(4), once)
+
 	if err := kube.Delete(t.Context(), orders, client.GracePeriodSeconds(0)); err != nil {
 		t.Fatal(err)
 	}

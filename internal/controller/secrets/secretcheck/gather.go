@@ -122,6 +122,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.SecretCheck, spec co
 		f.restart = e.gatherRestart(ctx, mg, f.secret)
 		for i, w := range f.workloads {
 			f.workloads[i].pods, f.workloads[i].podsErr = e.listPods(ctx, w)
+			logUnexpected(ctx, f.workloads[i].podsErr, "cannot list Pods", "kind", w.Kind, "name", w.Name)
 		}
 	}
 	return f, nil
