@@ -37,10 +37,9 @@ var workloadAnnotations = []string{
 	secretsv1alpha1.AnnotationAllowRecreate,
 }
 
-// strip removes the parts of an object that the provider does not read. The cache has only the
-// metadata of Secrets and workloads. strip also removes their annotations, because kubectl apply
-// copies the data of a Secret into one. It keeps those that name the owner of a credential, and
-// workloadAnnotations.
+// strip removes the parts of an object that the provider does not read. Of Secrets and workloads, the
+// cache has only the metadata. strip removes their annotations, because kubectl apply copies the data
+// of a Secret into one. It keeps only workloadAnnotations and those that name a credential's owner.
 func strip(in any) (any, error) {
 	if m, ok := in.(*metav1.PartialObjectMetadata); ok {
 		maps.DeleteFunc(m.Annotations, func(name, _ string) bool {

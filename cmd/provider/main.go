@@ -103,7 +103,7 @@ func main() {
 func (c *cli) run(ctx context.Context) error {
 	zl := zap.New(zap.UseDevMode(c.Debug))
 	log := logging.NewLogrLogger(zl.WithName("provider-terdut"))
-	// Also the logger of klog and client-go. Their verbosity stays at the default, because they
+	// klog and client-go use this logger too. --debug does not raise their verbosity, because they
 	// would log the bodies of requests.
 	ctrl.SetLogger(zl)
 
@@ -137,8 +137,8 @@ func (c *cli) run(ctx context.Context) error {
 	return mgr.Start(ctx)
 }
 
-// manager returns the controller manager. It does not watch those of --watch-namespaces in which
-// the provider has no permissions yet, and exits for a restart when they are granted.
+// manager returns the controller manager. It skips each namespace of --watch-namespaces in which the
+// provider has no permissions yet. When they are granted, the manager stops, so that the Pod restarts.
 func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger) (ctrl.Manager, error) {
 	s := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(s), apiextensionsv1.AddToScheme(s), apis.AddToScheme(s)); err != nil {
@@ -199,9 +199,9 @@ func (c *cli) manager(ctx context.Context, cfg *rest.Config, log logging.Logger)
 	return mgr, nil
 }
 
-// lease returns the lease of the leader, whose holder is the Pod. After a crash, the next container
-// of the Pod can use the lease at once. Without the name of the Pod it returns nil, and the manager
-// creates a lease whose holder is the process.
+// lease returns a leader election lock whose identity is the Pod's name. After a crash, the next
+// container then keeps the lease without waiting. Without the name, it returns nil, and the manager
+// uses its default: a new identity for each process.
 func (c *cli) lease(cfg *rest.Config) (resourcelock.Interface, error) {
 	if !c.LeaderElection || c.PodName == "" {
 		return nil, nil
@@ -229,7 +229,7 @@ func (c *cli) metrics() (server.Options, error) {
 		// Without this check, the server would silently replace a missing certificate with a
 		// self-signed one.
 		if _, err := tls.LoadX509KeyPair(filepath.Join(c.MetricsCertDir, corev1.TLSCertKey), filepath.Join(c.MetricsCertDir, corev1.TLSPrivateKeyKey)); err != nil {
-			// The cause could quote the key.
+			// Do not wrap err: it could quote the private key.
 			return o, fmt.Errorf("cannot load certificate for metrics: folder %q has no valid pair of tls.crt and tls.key", c.MetricsCertDir)
 		}
 	}

@@ -10,8 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// permissionsInterval is how often the provider checks whether it has new permissions in a
-// namespace.
+// permissionsInterval is how often the provider checks for new permissions in a namespace.
 const permissionsInterval = 30 * time.Second
 
 // permissions splits namespaces into those in which the provider has its permissions and the

@@ -31,7 +31,7 @@ import (
 // waits until the object is Ready, and removes them.
 func (c *command) adopt() *cobra.Command {
 	var dryRun bool
-	var from, server string
+	var fromFlag, server string
 	var timeout time.Duration
 	adopt := &cobra.Command{
 		Use:   "adopt {KIND/NAME | --server=CONFIG}",
@@ -59,13 +59,13 @@ func (c *command) adopt() *cobra.Command {
 				return err
 			}
 			if dryRun {
-				return c.printAdoptions(ctx, o, from)
+				return c.printAdoptions(ctx, o, fromFlag)
 			}
-			return c.handOver(ctx, o, from, timeout)
+			return c.handOver(ctx, o, fromFlag, timeout)
 		}),
 	}
 	adopt.Flags().BoolVar(&dryRun, "dry-run", false, "Print the entries for the provider configs, for example for GitOps, and change nothing.")
-	adopt.Flags().StringVar(&from, "from", "", "The deleted owner of the data, as NAMESPACE/NAME, if it had another name than the object.")
+	adopt.Flags().StringVar(&fromFlag, "from", "", "The deleted owner of the data, as NAMESPACE/NAME, if it had another name than the object.")
 	adopt.Flags().StringVar(&server, "server", "", "Name of the ClusterProviderConfig whose PostgreSQL server was upgraded or restored.")
 	adopt.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "How long to wait until the object is Ready. The entries stay if it is not.")
 	return adopt
@@ -77,8 +77,8 @@ type adoption struct {
 	config *objects.Object
 	// field is the key that names the external resource, "database" or "path". name is its value.
 	field, name string
-	from        commonv1alpha1.RecordedOwner
-	to          string // NAMESPACE/NAME of the new owner.
+	from        commonv1alpha1.RecordedOwner // The previous owner, as the provider recorded it on the server.
+	to          string                       // NAMESPACE/NAME of the new owner.
 }
 
 // newAdoption returns the adoption that gives the external resource of a managed resource to an object.
@@ -119,18 +119,18 @@ func externalName(o *objects.Object) string {
 
 // handOver adds the adoptions that the object needs, until it is Ready. This takes several rounds:
 // the KV secrets of a Tenant report their conflicts only after its database was adopted.
-func (c *command) handOver(ctx context.Context, o *objects.Object, from string, timeout time.Duration) error {
+func (c *command) handOver(ctx context.Context, o *objects.Object, fromFlag string, timeout time.Duration) error {
 	var added []adoption
 	o, err := c.waitFor(ctx, o.GroupVersionKind(), o.GetNamespace(), o.GetName(), timeout, func(o *objects.Object) (bool, error) {
 		if o.IsReady() {
 			return true, nil
 		}
-		needed, err := c.neededAdoptions(ctx, o, from)
+		needed, err := c.neededAdoptions(ctx, o, fromFlag)
 		if err != nil {
 			return false, err
 		}
 		for _, a := range needed {
-			if slices.ContainsFunc(added, func(b adoption) bool { return a.sameResource(b.entry()) }) {
+			if slices.ContainsFunc(added, func(b adoption) bool { return b.field == a.field && b.name == a.name }) {
 				continue
 			}
 			if err := c.addAdoption(ctx, a); err != nil {
@@ -177,7 +177,7 @@ func (c *command) removeAdoptions(ctx context.Context, o *objects.Object) error 
 // neededAdoptions returns the adoptions for the object's current conflicts. A user could ask for
 // any retained database by choosing its name. So the previous owner must have the object's
 // namespace and name, unless the administrator passes it with --from.
-func (c *command) neededAdoptions(ctx context.Context, o *objects.Object, from string) ([]adoption, error) {
+func (c *command) neededAdoptions(ctx context.Context, o *objects.Object, fromFlag string) ([]adoption, error) {
 	if !o.IsComposite() && metav1.GetControllerOf(o) != nil {
 		return nil, fmt.Errorf("%s belongs to %s: name that object", o.Title(), metav1.GetControllerOf(o).Name)
 	}
@@ -193,7 +193,7 @@ func (c *command) neededAdoptions(ctx context.Context, o *objects.Object, from s
 		if err := c.verifyOwnerDeleted(ctx, mg, a); err != nil {
 			return nil, fmt.Errorf("cannot hand over %s: %w", a, err)
 		}
-		if owner := a.previousOwner(); owner != a.to && owner != from {
+		if owner := a.previousOwner(); owner != a.to && owner != fromFlag {
 			return nil, fmt.Errorf("%s has the data of %s, which is another object. If the users of %s may have this data, add --from=%s", a, owner, o.Title(), owner)
 		}
 		out = append(out, a)
@@ -201,8 +201,9 @@ func (c *command) neededAdoptions(ctx context.Context, o *objects.Object, from s
 	return out, nil
 }
 
-// verifyOwnerDeleted returns an error if the recorded owner of the data still exists, or if that is
-// unknown. The owner can be a composite resource of any kind, so its managed resource counts too.
+// verifyOwnerDeleted returns an error if the previous owner of the data still exists, or if that is
+// unknown. It searches for the owner itself, and then for a managed resource that still manages the
+// data. The second search also finds owners that are composite resources of other products.
 func (c *command) verifyOwnerDeleted(ctx context.Context, mg *objects.Object, a adoption) error {
 	switch {
 	case a.from.UID == "":
@@ -269,8 +270,8 @@ func (c *command) replaceAdoptions(ctx context.Context, config *objects.Object, 
 }
 
 // printAdoptions prints a manifest with the entries for each provider config.
-func (c *command) printAdoptions(ctx context.Context, o *objects.Object, from string) error {
-	all, err := c.neededAdoptions(ctx, o, from)
+func (c *command) printAdoptions(ctx context.Context, o *objects.Object, fromFlag string) error {
+	all, err := c.neededAdoptions(ctx, o, fromFlag)
 	if err != nil {
 		return err
 	}
@@ -280,7 +281,7 @@ func (c *command) printAdoptions(ctx context.Context, o *objects.Object, from st
 	if all, err = c.withFutureAdoptions(ctx, o, all); err != nil {
 		return err
 	}
-	// An object has one provider config for its databases, and one for its paths.
+	// All "database" entries go to one provider config, and all "path" entries to another.
 	configs, entries := map[string]*objects.Object{}, map[string][]any{}
 	for _, a := range all {
 		configs[a.field], entries[a.field] = a.config, append(entries[a.field], a.entry())
@@ -296,22 +297,24 @@ func (c *command) printAdoptions(ctx context.Context, o *objects.Object, from st
 // withFutureAdoptions adds the adoptions for the BaoSecrets that a Tenant composes only after its
 // database was adopted. An entry for a KV secret that does not exist has no effect.
 func (c *command) withFutureAdoptions(ctx context.Context, o *objects.Object, all []adoption) ([]adoption, error) {
+	// The paths contain the Tenant's name, so they conflict only if the previous owner had that name.
 	i := slices.IndexFunc(all, func(a adoption) bool { return a.previousOwner() == a.to })
 	if i < 0 || o.GetKind() != v1alpha1.TenantGroupVersionKind.Kind {
-		return all, nil // KV secrets of an owner with another name have other paths.
+		return all, nil
 	}
+	previous, newOwner := all[i].from, all[i].to
 	config, err := objects.Get(ctx, c.kube, objects.OpenBaoConfig, "", o.Text("spec", "baoRef", "name"))
 	if err != nil {
 		return nil, err
 	}
-	tenantPath := config.Text("spec", "mount") + "/tenants/" + all[i].to
+	tenantPath := config.Text("spec", "mount") + "/tenants/" + newOwner
 	paths := []string{tenantPath}
 	for _, login := range loginNames(o) {
 		paths = append(paths, tenantPath+"/"+login)
 	}
 	for _, path := range paths {
 		if !slices.ContainsFunc(o.All(openbaov1alpha1.BaoSecretKind), func(s *objects.Object) bool { return externalName(s) == path }) {
-			all = append(all, adoption{config: config, field: "path", name: path, from: all[i].from, to: all[i].to})
+			all = append(all, adoption{config: config, field: "path", name: path, from: previous, to: newOwner})
 		}
 	}
 	return all, nil
@@ -348,7 +351,7 @@ func (c *command) adoptServer(ctx context.Context, name string, dryRun bool, tim
 		return err
 	}
 	c.printf("Accepted %d databases and %d roles on PostgreSQL %s.\n", change.Databases, change.Roles, serverStatus(config).ServerVersion)
-	_, err = c.replaceAdoptions(ctx, config, sameChange)
+	_, err = c.replaceAdoptions(ctx, config, sameChange) // Without a replacement, this removes the entry.
 	return err
 }
 

@@ -37,7 +37,6 @@ const exitCodes = `Exit codes:
 // An exit is the error of a command that has printed its result, and only needs to set the exit code.
 type exit int
 
-// Error implements error.
 func (e exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
 // An Environment has everything that commands use besides their arguments. Tests replace some fields.
@@ -119,10 +118,10 @@ type command struct {
 
 	// config is the kubeconfig with the values of the flags.
 	config clientcmd.ClientConfig
-	// connect sets these fields.
+	// connect sets these three fields.
 	rest      *rest.Config
 	kube      client.Client
-	namespace string
+	namespace string // Commands that read all namespaces reset it to "".
 	// output is the value of --output: "json", or empty for text.
 	output string
 }

@@ -64,12 +64,14 @@ func checkContract(out io.Writer, c *v1alpha1.SecretContract, secrets map[types.
 	report := func(format string, args ...any) {
 		_, _ = fmt.Fprintf(out, "%s/%s: "+format+"\n", append([]any{c.Namespace, c.Name}, args...)...)
 	}
-	// Set the defaults of the schema. Only the provider knows which versions it supports.
+	// No API server has set the defaults of the schema, so set them here.
 	spec := contract.NewSpec(c.Spec.ContractParameters)
 	for i, w := range spec.WorkloadRefs {
 		spec.WorkloadRefs[i].APIVersion = cmp.Or(w.APIVersion, "apps/v1")
 	}
-	if r := spec.Check([]string{spec.ExternalSecretRef.APIVersion}); !r.SpecValid {
+	// Only the provider knows which versions of ExternalSecret it supports, so accept the contract's.
+	supportedVersions := []string{spec.ExternalSecretRef.APIVersion}
+	if r := spec.Check(supportedVersions); !r.SpecValid {
 		for _, v := range r.Violations {
 			report("%s %s", subject(v), v.Reason)
 		}
@@ -151,7 +153,7 @@ func (m *manifests) read(in io.Reader, name string) error {
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		// Errors of a document that can be a Secret are dropped, because they could quote a value.
+		// Never include the parser's error if the document may be a Secret: it could quote a value.
 		t := metav1.TypeMeta{}
 		if err != nil || yaml.Unmarshal(doc, &t) != nil {
 			return fmt.Errorf("document %d is not a YAML object", n)

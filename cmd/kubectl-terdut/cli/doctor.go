@@ -47,7 +47,6 @@ const (
 	failed  status = "FAILED"
 )
 
-// A result of a check.
 type result struct {
 	Status  status `json:"status"`
 	Message string `json:"message"`
@@ -57,7 +56,6 @@ type result struct {
 // providerName is the name of the provider's package, and of its ServiceAccount in the install manifests.
 const providerName = "provider-terdut"
 
-// A doctor collects the results of checks.
 type doctor struct {
 	*command
 
@@ -111,7 +109,7 @@ func (d *doctor) checkPackages(ctx context.Context) error {
 	for _, name := range objects.PackageNames {
 		i := slices.IndexFunc(packages, func(o *objects.Object) bool { image, _ := o.Image(); return image == name })
 		if i < 0 {
-			if servesTerdutServers || name != "function-terdutserver" { // Only TerdutServers need this function.
+			if optional := name == "function-terdutserver" && !servesTerdutServers; !optional {
 				d.add(failed, "package "+name+" is not installed", "install the Configuration, see "+reasons.Page("platform/install.md#4-the-packages"))
 			}
 			continue
@@ -156,7 +154,8 @@ func (d *doctor) checkDeployment(ctx context.Context) error {
 	})
 	for _, o := range deployments {
 		if len(deployments) > 1 {
-			// Users can forge an owner reference. Never advise granting roles to their namespace.
+			// Users can forge an owner reference, so trust none of these namespaces: applyCommand
+			// would advise an administrator to grant the provider's roles there.
 			d.add(warning, o.Title()+" is one of several that name the provider as their owner", "delete those outside the namespace of Crossplane")
 			continue
 		}
@@ -179,8 +178,8 @@ func (d *doctor) applyCommand(file string) string {
 		defaultProviderNamespace, d.providerNamespace, apply)
 }
 
-// checkRBAC verifies one permission of each install manifest. It checks the provider's namespace,
-// because the provider can be limited to some namespaces.
+// checkRBAC verifies one permission of each install manifest. It tests them in the provider's
+// namespace and not cluster-wide, because the provider can be limited to some namespaces.
 func (d *doctor) checkRBAC(ctx context.Context) error {
 	namespace := d.providerNamespace
 	for _, r := range []struct{ account, verb, group, resource, file string }{
@@ -276,8 +275,10 @@ func (d *doctor) checkStore(ctx context.Context, config *objects.Object) {
 		return store.Text(append([]string{"spec", "provider", "vault"}, path...)...)
 	}
 	address := cmp.Or(config.Text("spec", "externalAddress"), config.Text("spec", "address"))
+	// A serviceAccountRef without a namespace uses the namespace of each ExternalSecret.
+	loginPerNamespace := vault("auth", "kubernetes", "serviceAccountRef", "name") != "" && vault("auth", "kubernetes", "serviceAccountRef", "namespace") == ""
 	switch {
-	case vault("auth", "kubernetes", "serviceAccountRef", "name") == "" || vault("auth", "kubernetes", "serviceAccountRef", "namespace") != "":
+	case !loginPerNamespace:
 		d.add(failed, store.Title()+" does not log in from the namespace of each ExternalSecret", "use a serviceAccountRef without a namespace, "+fix)
 	case vault("server") != address || vault("path") != config.Text("spec", "mount") || vault("namespace") != config.Text("spec", "namespace"):
 		d.add(warning, store.Title()+" has another server, namespace or mount than "+config.Title(), "correct it, or set access.namespaceStore, "+fix)
@@ -325,7 +326,7 @@ func (d *doctor) checkChartValues(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	tenants, err := objects.List(ctx, d.kube, v1alpha1.TenantGroupVersionKind)
+	tenants, tenantsErr := objects.List(ctx, d.kube, v1alpha1.TenantGroupVersionKind) // The token cache is checked even if this fails.
 	for _, o := range deployments {
 		for _, c := range objects.Field[[]corev1.Container](o, "spec", "template", "spec", "containers") {
 			if i := slices.IndexFunc(c.Args, tokenCacheFlag.MatchString); i >= 0 {
@@ -337,10 +338,10 @@ func (d *doctor) checkChartValues(ctx context.Context) error {
 			}
 		}
 	}
-	if objects.IsAbsent(err) {
+	if objects.IsAbsent(tenantsErr) {
 		return nil // The packages are missing, which another check reports.
 	}
-	return err
+	return tenantsErr
 }
 
 // bottleneck returns what limits a container with many Tenants, and the chart value that fixes it.

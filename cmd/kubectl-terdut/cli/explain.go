@@ -47,7 +47,7 @@ func (c *command) explain() *cobra.Command {
 	return c.withOutput(explain)
 }
 
-// explainAll explains all composite resources that are not Ready.
+// explainAll explains all composite resources that are not Ready, or are being deleted.
 func (c *command) explainAll(ctx context.Context) error {
 	listed, err := c.listComposites(ctx)
 	if err != nil {

@@ -48,9 +48,9 @@ type importer struct {
 	timeout                                  time.Duration
 
 	// inspect sets these fields.
-	check     *postgresql.ImportCheck
-	facts     *postgresql.Facts
-	inventory *postgresql.Inventory
+	check     *postgresql.ImportCheck // The owner role, and the problems that block the import.
+	facts     *postgresql.Facts       // The attributes and registry rows of the database and its owner role.
+	inventory *postgresql.Inventory   // The extensions, and the roles that use the database.
 }
 
 func (c *command) importDatabase() *cobra.Command {
@@ -82,15 +82,17 @@ func (i *importer) run(ctx context.Context, args []string) error {
 		return err
 	}
 	entry := adoption{config: config, field: "database", name: i.database, to: i.namespace + "/" + i.name}
-	entry.from.UID = postgresql.Unregistered
+	entry.from.UID = postgresql.Unregistered // No Kubernetes object has owned the database.
 	if err := i.inspect(ctx, config); err != nil {
 		return err
 	}
-	// The registry is the provider's table of owners. An interrupted import leaves a row for this Tenant.
-	row := i.facts.DatabaseRow
-	if !i.facts.Unregistered() && (row.State == postgresql.StateRetained || row.Owner.Key() != entry.to) {
-		return fmt.Errorf("database %q is already registered for %s: if that object was deleted, create a Tenant and run kubectl terdut adopt",
-			i.database, row.Owner.Key())
+	if !i.facts.Unregistered() {
+		// The registry is the provider's table of owners. An interrupted import leaves a row there.
+		row := i.facts.DatabaseRow
+		if resumesImport := row.Owner.Key() == entry.to && row.State != postgresql.StateRetained; !resumesImport {
+			return fmt.Errorf("database %q is already registered for %s: if that object was deleted, create a Tenant and run kubectl terdut adopt",
+				i.database, row.Owner.Key())
+		}
 	}
 	i.printInventory()
 	if len(i.check.Problems) > 0 {
@@ -100,8 +102,11 @@ func (i *importer) run(ctx context.Context, args []string) error {
 	i.printEffects()
 	i.comment("\n%s needs this entry in spec.adoptions until the Tenant is Ready:\n- {database: %q, from: %s, to: %s}",
 		config.Title(), i.database, entry.from.UID, entry.to)
-	if err := i.printManifest(i.manifest()); err != nil || i.dryRun {
+	if err := i.printManifest(i.manifest()); err != nil {
 		return err
+	}
+	if i.dryRun {
+		return nil
 	}
 	if !i.confirmed {
 		i.printf("\nType yes to import the database: ")
@@ -217,12 +222,12 @@ func (i *importer) apply(ctx context.Context, entry adoption) error {
 	tenant, err := i.waitFor(ctx, v1alpha1.TenantGroupVersionKind, i.namespace, i.name, i.timeout, func(o *objects.Object) (bool, error) {
 		return o.IsReady() || o.Text("status", "phase") == string(v1alpha1.PhaseFailed), nil
 	})
-	const again = "The provider config still allows the import. To continue, run the command again"
+	const howToContinue = "The provider config still allows the import. To continue, run the command again"
 	if err != nil && !errors.Is(err, errTimeout) {
-		return fmt.Errorf("%w. %s", err, again)
+		return fmt.Errorf("%w. %s", err, howToContinue)
 	}
 	if !tenant.IsReady() {
-		i.printf("\n%s\n%s.\n", diagnosis.Explain(ctx, i.kube, tenant, i.Now()), again)
+		i.printf("\n%s\n%s.\n", diagnosis.Explain(ctx, i.kube, tenant, i.Now()), howToContinue)
 		return exit(exitProblem)
 	}
 	if _, err := i.removeAdoption(ctx, entry); err != nil {
@@ -249,8 +254,8 @@ func (i *importer) ensureTenant(ctx context.Context) error {
 	want := objects.Field[v1alpha1.TenantSpec](&objects.Object{Unstructured: i.manifest()}, "spec")
 	sameDatabase := got.InstanceRef == want.InstanceRef && ptr.Deref(got.Database, dbname.Default(i.namespace, i.name)) == i.database
 	sameOptions := reflect.DeepEqual(got.Import, want.Import) && ptr.Equal(got.ConnectionLimit, want.ConnectionLimit)
-	noOptions := got.Import == nil && i.passwordFrom == ""
-	if matches := sameDatabase && (sameOptions || noOptions) && got.DeletionPolicy == want.DeletionPolicy; !matches {
+	validWithoutOptions := got.Import == nil && i.passwordFrom == "" // Only --password-from requires spec.import.
+	if !sameDatabase || got.DeletionPolicy != want.DeletionPolicy || (!sameOptions && !validWithoutOptions) {
 		return fmt.Errorf("%s exists and differs from the plan: give it the spec above, or choose another name", tenant.Title())
 	}
 	return nil

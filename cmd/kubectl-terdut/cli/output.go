@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// withOutput adds the flag --output to a command.
 func (c *command) withOutput(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringVarP(&c.output, "output", "o", "", "Output format: json. Default: text.")
 	return cmd
@@ -44,10 +43,13 @@ func (c *command) print(result any, printText func()) error {
 
 // printAndExit is like print, and returns the exit code for a problem if the command found one.
 func (c *command) printAndExit(result any, problemFound bool, printText func()) error {
-	if err := c.print(result, printText); err != nil || !problemFound {
+	if err := c.print(result, printText); err != nil {
 		return err
 	}
-	return exit(exitProblem)
+	if problemFound {
+		return exit(exitProblem)
+	}
+	return nil
 }
 
 func newManifest(gvk schema.GroupVersionKind, name string, spec map[string]any) *unstructured.Unstructured {
@@ -82,8 +84,8 @@ func printTable(out io.Writer, rows [][]cell) {
 	_ = w.Flush()
 }
 
-// controlCharacters matches control characters and line breaks, except tab and newline. Output can
-// quote a database, whose owner must not send commands to the terminal or end a YAML comment.
+// controlCharacters matches control characters and Unicode line breaks, except tab and newline. Text
+// from a database could use them to send commands to the terminal, or to end a YAML comment.
 var controlCharacters = regexp.MustCompile(`[^\P{Cc}\t\n]|\p{Zl}|\p{Zp}`)
 
 // printable quotes a name that could change other lines of the terminal. Users can choose the names

@@ -71,11 +71,11 @@ func (c *command) runPreview(ctx context.Context, _ []string) error {
 	if err := p.run(ctx); err != nil {
 		return err
 	}
-	err = c.printAndExit(p.changes, len(p.changes) > 0, func() { c.printChanges(p) })
-	if len(p.skipped) > 0 {
+	result := c.printAndExit(p.changes, len(p.changes) > 0, func() { c.printChanges(p) })
+	if len(p.skipped) > 0 { // This error takes precedence over the exit code for changes.
 		return fmt.Errorf("cannot preview all objects:\n  %s", strings.Join(p.skipped, "\n  "))
 	}
-	return err
+	return result
 }
 
 // A change is an object that an upgrade would change.
@@ -90,7 +90,7 @@ type change struct {
 	Fields  []fieldChange `json:"fields,omitempty"`
 	Message string        `json:"message,omitempty"`
 
-	// subject names the object for people.
+	// subject names the object and its owner in the text output.
 	subject string
 }
 
@@ -125,16 +125,16 @@ func (p *previewer) run(ctx context.Context) error {
 			return err
 		}
 		for _, key := range slices.Sorted(maps.Keys(found)) {
-			u := found[key]
-			if u.GetDeletionTimestamp() != nil {
+			o := found[key]
+			if o.GetDeletionTimestamp() != nil {
 				continue
 			}
-			changes, err := p.preview(ctx, u)
+			changes, err := p.preview(ctx, o)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
 			if err != nil {
-				p.skipped = append(p.skipped, fmt.Sprintf("%s: %v", u.Title(), err))
+				p.skipped = append(p.skipped, fmt.Sprintf("%s: %v", o.Title(), err))
 				continue
 			}
 			p.checked++
@@ -175,35 +175,36 @@ func (p *previewer) preview(ctx context.Context, o *objects.Object) ([]change, e
 		}
 	}
 	changes, err := p.composedChanges(rsp, o, observed)
-	if err != nil || len(changes) > 0 {
-		// Skip the status: it differs only until the composed resources are ready again.
-		return changes, err
-	}
-	fields, err := p.merger.apply(xr, desiredStatus(xr, rsp), "apiextensions.crossplane.io/composite", "status")
-	if err != nil || len(fields) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	return []change{changeOf(o, o, "Update", fields...)}, nil
+	if len(changes) > 0 {
+		return changes, nil // Skip the status: it differs only until the changed resources are ready again.
+	}
+	fields, err := p.merger.apply(xr, desiredStatus(xr, rsp), "apiextensions.crossplane.io/composite", "status")
+	if len(fields) > 0 {
+		changes = append(changes, changeOf(o, o, "Update", fields...))
+	}
+	return changes, err
 }
 
 // observe returns the composed resources of a composite resource, by their name in the function.
 func (p *previewer) observe(ctx context.Context, xr *objects.Object) (map[string]*objects.Object, error) {
 	observed := map[string]*objects.Object{}
 	for _, r := range xr.ResourceRefs() {
-		u, err := p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Namespace: cmp.Or(r.Namespace, xr.GetNamespace()), Name: r.Name})
+		composed, err := p.cluster.get(ctx, r.GroupVersionKind(), types.NamespacedName{Namespace: cmp.Or(r.Namespace, xr.GetNamespace()), Name: r.Name})
 		if err != nil {
 			return nil, err
 		}
 		// As in Crossplane, resources with another controller are not composed by the composite resource.
-		if u != nil && metav1.IsControlledBy(u, xr) {
-			observed[u.GetAnnotations()[objects.AnnotationResourceName]] = u
+		if composed != nil && metav1.IsControlledBy(composed, xr) {
+			observed[composed.GetAnnotations()[objects.AnnotationResourceName]] = composed
 		}
 	}
 	return observed, nil
 }
 
-// checkPipeline returns an error if a Composition calls other functions too. They can change the
-// result.
+// checkPipeline returns an error if a Composition also calls other functions: they cannot run here.
 func (p *previewer) checkPipeline(ctx context.Context, composition string) error {
 	u, err := p.cluster.get(ctx, schema.FromAPIVersionAndKind("apiextensions.crossplane.io/v1", "Composition"), types.NamespacedName{Name: composition})
 	if err != nil {
@@ -252,7 +253,6 @@ func (p *previewer) call(ctx context.Context, f fnv1.FunctionRunnerServiceServer
 	return nil, errors.New("the function always requires more resources")
 }
 
-// composedChanges returns the changes of composed resources.
 func (p *previewer) composedChanges(rsp *fnv1.RunFunctionResponse, owner *objects.Object, observed map[string]*objects.Object) ([]change, error) {
 	var out []change
 	desired := rsp.GetDesired().GetResources()
@@ -354,7 +354,8 @@ type listKey struct {
 	namespace string
 }
 
-// list returns the objects of a kind by NAMESPACE/NAME. It can include other namespaces.
+// list returns the objects of a kind by NAMESPACE/NAME. A snapshot of all namespaces ignores the
+// argument namespace and returns all objects, so that one request serves every later call.
 func (s *snapshot) list(ctx context.Context, gvk schema.GroupVersionKind, namespace string) (map[string]*objects.Object, error) {
 	if s.namespace == metav1.NamespaceAll {
 		namespace = metav1.NamespaceAll
@@ -379,7 +380,6 @@ func (s *snapshot) get(ctx context.Context, gvk schema.GroupVersionKind, key typ
 	return found[key.String()], err
 }
 
-// required returns the resources that a function requires.
 func (s *snapshot) required(ctx context.Context, selector *fnv1.ResourceSelector) (*fnv1.Resources, error) {
 	gvk := schema.FromAPIVersionAndKind(selector.GetApiVersion(), selector.GetKind())
 	found, err := s.list(ctx, gvk, selector.GetNamespace())

@@ -41,14 +41,15 @@ type apiVersion struct {
 	kinds   map[schema.GroupVersionKind]*spec.Schema
 }
 
-// apply returns the fields that change when a field manager applies want. manager is a prefix,
-// because Crossplane appends a hash of the composite resource to the name.
-func (m *merger) apply(live, want *objects.Object, manager, subresource string) ([]fieldChange, error) {
+// apply returns the fields that change when a field manager applies want. It uses the live object's
+// manager that begins with managerPrefix, because Crossplane appends a hash to the name.
+func (m *merger) apply(live, want *objects.Object, managerPrefix, subresource string) ([]fieldChange, error) {
 	gvk := live.GroupVersionKind()
 	api, err := m.version(gvk.GroupVersion())
 	if err != nil {
 		return nil, err
 	}
+	manager := managerPrefix
 	for _, e := range live.GetManagedFields() {
 		if e.Operation == metav1.ManagedFieldsOperationApply && e.Subresource == subresource && strings.HasPrefix(e.Manager, manager) {
 			manager = e.Manager
@@ -141,7 +142,6 @@ func normalize(value any) (out any) {
 	return out
 }
 
-// A fieldChange is a field that changes.
 type fieldChange struct {
 	Field string `json:"field"`
 	// From and To are values that are not an object or a list. They are left out if users could
@@ -153,7 +153,6 @@ type fieldChange struct {
 	added, removed bool
 }
 
-// String returns the change for people.
 func (f fieldChange) String() string {
 	switch {
 	case f.added && f.To != nil:
@@ -177,19 +176,20 @@ func differences(field string, from, to any) []fieldChange {
 	if equality.Semantic.DeepEqual(from, to) || sameQuantity(field, from, to) {
 		return nil
 	}
-	before, after := children(from), children(to)
-	// An index does not identify an item if the list has grown or shrunk.
-	indexesShifted := len(before) != len(after) && (before["[0]"] != nil || after["[0]"] != nil)
-	if before == nil || after == nil || indexesShifted {
+	fromChildren, toChildren := children(from), children(to)
+	// Items without a name have segments such as "[0]", which do not match if the length has changed.
+	indexesShifted := len(fromChildren) != len(toChildren) && (fromChildren["[0]"] != nil || toChildren["[0]"] != nil)
+	fromIsLeaf, toIsLeaf := fromChildren == nil, toChildren == nil // A scalar or a missing value.
+	if fromIsLeaf || toIsLeaf || indexesShifted {                  // Report the field as a whole.
 		f := fieldChange{Field: strings.TrimPrefix(field, "."), added: from == nil, removed: to == nil}
-		if before == nil && after == nil && !confidential.MatchString(f.Field) {
+		if fromIsLeaf && toIsLeaf && !confidential.MatchString(f.Field) {
 			f.From, f.To = from, to
 		}
 		return []fieldChange{f}
 	}
 	var out []fieldChange
-	for _, child := range sets.List(sets.KeySet(before).Union(sets.KeySet(after))) {
-		out = append(out, differences(field+child, before[child], after[child])...)
+	for _, child := range sets.List(sets.KeySet(fromChildren).Union(sets.KeySet(toChildren))) {
+		out = append(out, differences(field+child, fromChildren[child], toChildren[child])...)
 	}
 	return out
 }

@@ -92,16 +92,16 @@ func (c *command) purge() *cobra.Command {
 	return addFinderFlags(purge, finder)
 }
 
-// runPurge deletes the item with this name, or all items of the owner NAMESPACE/NAME.
-func (c *command) runPurge(ctx context.Context, finder *retained.Finder, name, confirmation string) error {
+// runPurge deletes all items of an owner (NAMESPACE/NAME), or the item with the given name.
+func (c *command) runPurge(ctx context.Context, finder *retained.Finder, ownerOrName, confirmation string) error {
 	finder.Kube = c.kube
 	all, err := finder.List(ctx)
 	if err != nil {
 		return err
 	}
-	all = slices.DeleteFunc(all, func(item retained.Item) bool { return item.Owner != name && item.Name != name })
+	all = slices.DeleteFunc(all, func(item retained.Item) bool { return item.Owner != ownerOrName && item.Name != ownerOrName })
 	if len(all) == 0 {
-		return fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", name)
+		return fmt.Errorf("nothing with the owner or name %q is retained: see kubectl terdut retained", ownerOrName)
 	}
 	c.printRetained(all)
 	var owners []string
@@ -116,25 +116,26 @@ func (c *command) runPurge(ctx context.Context, finder *retained.Finder, name, c
 		return err
 	}
 	if confirmation == "" {
-		c.printf("\nThis deletes the data above permanently. Type %s to confirm: ", name)
+		c.printf("\nThis deletes the data above permanently. Type %s to confirm: ", ownerOrName)
 		confirmation = c.readLine(ctx)
 	}
-	if confirmation != name {
+	if confirmation != ownerOrName {
 		return errors.New("not confirmed, nothing was deleted")
 	}
-	incomplete := finder.Incomplete && slices.Contains(owners, name) // An owner may have more data on a server that List skipped.
+	purgesOwner := slices.Contains(owners, ownerOrName)
+	dataRemains := purgesOwner && finder.Incomplete // The owner may have more data on a server that List skipped.
 	for _, item := range all {
 		roleKept, err := item.Remove(ctx)
 		if err != nil {
 			return fmt.Errorf("cannot delete %s: %w", item, err)
 		}
-		incomplete = incomplete || roleKept
-		// A role that is needed elsewhere stays. Its database is deleted anyway.
+		dataRemains = dataRemains || roleKept
+		// A role that is needed elsewhere stays. An item of another kind counts as deleted even then.
 		if itemKept := roleKept && item.Kind == retained.KindRole; !itemKept {
 			c.printf("Deleted %s.\n", item)
 		}
 	}
-	if incomplete {
+	if dataRemains {
 		return exit(exitProblem)
 	}
 	return nil

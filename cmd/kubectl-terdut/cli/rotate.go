@@ -55,7 +55,8 @@ type rotation struct {
 	ref            credentialRef
 	leaked, follow bool
 	timeout        time.Duration
-	// request writes one of these to the spec, and delivered waits for it in the status.
+	// request sets leakedAt with --leaked, and otherwise trigger: any new text, which starts a rotation.
+	// It writes the value to the spec. The status repeats it once the new password is generated.
 	trigger  string
 	leakedAt time.Time
 }
@@ -121,15 +122,15 @@ func (r *rotation) request(ctx context.Context) error {
 		return fmt.Errorf("login %q has expired: remove it from spec.logins, and add it again if you need it with a new password", s.Login)
 	}
 	if r.leaked {
-		// Only a later time counts as another leak, and the clock of this machine can be late.
+		// A new leak must be later than the last one, even if this machine's clock is behind.
 		r.leakedAt = r.Now().Truncate(time.Second)
 		if last := s.LeakedAt; last != nil && !r.leakedAt.After(last.Time) {
 			r.leakedAt = last.Add(time.Second)
 		}
 		return r.setField(ctx, o, "leakedAt", r.leakedAt.UTC().Format(time.RFC3339))
 	}
-	// A new rotation would wait for the end of the overlap, so refuse it. But if the Tenant is not
-	// Ready, the last rotation may be stuck, and this run must be able to continue or repair it.
+	// A new rotation cannot start during the overlap, so refuse it. Do not refuse if the Tenant is not
+	// Ready: the last rotation may be stuck, and this run must be able to continue or repair it.
 	if p := s.Previous; p != nil && o.IsReady() {
 		endsBeforeTimeout := p.ValidUntil != nil && !p.ValidUntil.After(r.Now().Add(r.timeout))
 		if !endsBeforeTimeout {
@@ -151,34 +152,34 @@ func (r *rotation) request(ctx context.Context) error {
 	return r.setField(ctx, o, "trigger", r.trigger)
 }
 
-// rotationInProgress reports whether the rotation for the trigger in the spec is still running. In
-// doubt it reports false: a second rotation is safer than calling an old password new.
+// rotationInProgress reports whether the rotation for the trigger in the spec is still running, so
+// that the caller can wait for it instead of starting another. In doubt it reports false: a needless
+// rotation is safer than reporting an old password as new.
 func rotationInProgress(tenant *objects.Object, s credentialStatus, now time.Time) bool {
-	if s.CreatedTime == nil {
-		return false // There is no password yet, or it is lost.
-	}
 	requestedTrigger, handledTrigger := s.rotationSpec.Trigger, s.Trigger
-	if requestedTrigger != handledTrigger {
-		return true // The new password is not generated yet.
-	}
-	if tenant.Condition(objects.Ready).Status != metav1.ConditionFalse {
-		return false
-	}
 	reason := tenant.Condition(v1alpha1.TypeAvailable).Reason
-	if reason == string(openbaov1alpha1.ReasonDataLost) {
+	switch {
+	case s.CreatedTime == nil:
+		return false // There is no password yet, or it is lost.
+	case requestedTrigger != handledTrigger:
+		return true // The new password is not generated yet.
+	case tenant.Condition(objects.Ready).Status != metav1.ConditionFalse:
+		return false // The new password is generated, and the Tenant waits for nothing.
+	case reason == string(openbaov1alpha1.ReasonDataLost):
 		return false // OpenBao has lost the password. Only a new rotation repairs that.
 	}
-	// Another login can also keep the Tenant from being Ready, so the rest checks this credential.
-	recent := now.Sub(s.CreatedTime.Time).Abs() < deliveryTime
+	// The new password exists, but the Tenant is not Ready. The cause can also be another login, so
+	// look for signs that this password is still on its way to the Secret.
+	justGenerated := now.Sub(s.CreatedTime.Time).Abs() < deliveryTime
 	if overlap := s.rotationSpec.Overlap; overlap != nil && overlap.Duration == 0 {
-		// Do not wait for a failed rotation. The server may have rejected its user name, and a new
-		// rotation without overlap repairs that: it uses the user name that last worked.
-		onlyWaiting := slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), reason)
-		return recent && onlyWaiting
+		// A failed rotation does not count. If the server rejects the new user name, only another
+		// rotation helps: without overlap, it returns to the user name that last worked.
+		failed := !slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), reason)
+		return justGenerated && !failed
 	}
-	// The previous login gets its deadline as soon as the Secret has the new password.
+	// The previous login gets its ValidUntil as soon as the Secret has the new password.
 	undelivered := s.Previous != nil && s.Previous.ValidUntil == nil
-	return recent || undelivered
+	return justGenerated || undelivered
 }
 
 // setField sets one field of the credential's rotation, if the Tenant has not changed since it was read.

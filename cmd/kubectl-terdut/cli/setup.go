@@ -65,7 +65,8 @@ type setup struct {
 	sslMode                  string
 	plaintextPasswords       bool
 
-	// specFlags has the flags that the user has set, by field name in a ClusterProviderConfig.
+	// specFlags has the flags that the user has set, by field name in a ClusterProviderConfig. run
+	// fills it before setAddresses and setSSLMode give the unset flags above their defaults.
 	specFlags map[string]any
 	// bao has the token of the user.
 	bao *api.Client
@@ -135,7 +136,7 @@ func (s *setup) run(ctx context.Context, _ []string) (err error) {
 // setAddresses sets the addresses at which the cluster reaches the servers. Unset flags default to
 // PGHOST, PGPORT and BAO_ADDR. It rejects a default that is a loopback address or a Unix socket.
 func (s *setup) setAddresses(context.Context) error {
-	// With --postgres-host or PGHOSTADDR, PGPORT is often the local end of a port-forward.
+	// Ignore PGPORT with --postgres-host or PGHOSTADDR: it may be the local end of a port-forward.
 	if s.postgresPort == 0 && s.postgresHost == "" && os.Getenv("PGHOSTADDR") == "" {
 		s.postgresPort, _ = strconv.ParseInt(os.Getenv("PGPORT"), 10, 64) // The login reports an invalid port.
 	}
@@ -155,13 +156,13 @@ func (s *setup) setAddresses(context.Context) error {
 // own login, which often goes through a port-forward.
 func (s *setup) setSSLMode(context.Context) error {
 	weak := []string{postgresql.SSLDisable, postgresql.SSLRequire, postgresql.SSLVerifyCA}
-	own := os.Getenv("PGSSLMODE")
-	if s.sslMode == "" && slices.Contains(weak, own) {
-		s.notef("PGSSLMODE=%s applies only to your login. A new config gets verify-full, unless you set --postgres-ssl-mode.", own)
+	userMode := os.Getenv("PGSSLMODE")
+	if s.sslMode == "" && slices.Contains(weak, userMode) {
+		s.notef("PGSSLMODE=%s applies only to your login. A new config gets verify-full, unless you set --postgres-ssl-mode.", userMode)
 	}
 	s.sslMode = cmp.Or(s.sslMode, postgresql.SSLVerifyFull)
 	switch {
-	case s.plaintextPasswords && (s.sslMode != postgresql.SSLVerifyFull || own != postgresql.SSLVerifyFull):
+	case s.plaintextPasswords && (s.sslMode != postgresql.SSLVerifyFull || userMode != postgresql.SSLVerifyFull):
 		return errors.New("--plaintext-passwords needs verify-full in PGSSLMODE and --postgres-ssl-mode")
 	case s.sslMode != postgresql.SSLVerifyFull && !slices.Contains(weak, s.sslMode):
 		return errors.New("--postgres-ssl-mode must be verify-full, verify-ca, require or disable")
@@ -181,7 +182,6 @@ func isLocal(address string) bool {
 	return host == "localhost" || strings.HasPrefix(host, "/") || net.ParseIP(host).IsLoopback()
 }
 
-// ensure creates something unless it exists.
 func (s *setup) ensure(exists bool, what string, write func() error) error {
 	if exists {
 		return nil
@@ -225,15 +225,15 @@ func (s *setup) preparePostgreSQL(ctx context.Context) error {
 		return fmt.Errorf("cannot log in to PostgreSQL with PGDATABASE=%s: %w", cfg.Database, err)
 	}
 	defer conn.Close(ctx)
-	exists := false
-	if err := conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = $1)", managementRole).Scan(&exists); err != nil {
+	roleExists := false
+	if err := conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = $1)", managementRole).Scan(&roleExists); err != nil {
 		return fmt.Errorf("cannot read the roles of PostgreSQL: %w", err)
 	}
 	password, err := s.secretValue(ctx, secretPostgres, "password")
 	if err != nil {
 		return err
 	}
-	if exists && password == "" {
+	if roleExists && password == "" {
 		return fmt.Errorf("the role %q exists, but its password is not in Secret %s/%s. Another cluster may use it, so setup does not change it: "+
 			"create the Secret with the keys username and password, or drop the role", managementRole, s.providerNamespace, secretPostgres)
 	}
@@ -243,7 +243,7 @@ func (s *setup) preparePostgreSQL(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.ensure(exists, fmt.Sprintf("role %q in PostgreSQL", managementRole), func() error {
+	return s.ensure(roleExists, fmt.Sprintf("role %q in PostgreSQL", managementRole), func() error {
 		encoded, err := postgresql.EncodePassword(password, s.plaintextPasswords)
 		if err != nil {
 			return err
@@ -270,7 +270,6 @@ func (s *setup) secretValue(ctx context.Context, name, key string) (string, erro
 	return string(found.Data[key]), nil
 }
 
-// prepareEngine creates the KV engine.
 func (s *setup) prepareEngine(ctx context.Context) error {
 	mounts, err := s.bao.Sys().ListMountsWithContext(ctx)
 	if err != nil {
@@ -400,10 +399,12 @@ func (s *setup) ensureConfig(ctx context.Context, gvk schema.GroupVersionKind, s
 
 // ensureObject creates a cluster-scoped object unless it exists. A dry run prints its manifest.
 func (s *setup) ensureObject(ctx context.Context, what string, u *unstructured.Unstructured) error {
-	if _, err := objects.Get(ctx, s.kube, u.GroupVersionKind(), "", u.GetName()); !kerrors.IsNotFound(err) {
+	switch _, err := objects.Get(ctx, s.kube, u.GroupVersionKind(), "", u.GetName()); {
+	case err == nil:
+		return nil // It exists.
+	case !kerrors.IsNotFound(err):
 		return err
-	}
-	if s.dryRun {
+	case s.dryRun:
 		return s.printManifest(u)
 	}
 	return s.create(what, func() error { return s.kube.Create(ctx, u) })
@@ -440,8 +441,11 @@ func (s *setup) waitForPackages(ctx context.Context) error {
 	var missing string
 	announce := sync.OnceFunc(func() { s.printf("Waiting until the packages are installed.\n") })
 	err := wait.PollUntilContextTimeout(ctx, time.Second, s.timeout, true, func(context.Context) (_ bool, err error) {
-		if missing, err = s.missingKind(ctx); err != nil || missing == "" {
-			return true, err
+		if missing, err = s.missingKind(ctx); err != nil {
+			return false, err
+		}
+		if missing == "" {
+			return true, nil
 		}
 		packages, err := objects.Packages(ctx, s.kube)
 		noPackages, noCrossplane := err == nil && len(packages) == 0, meta.IsNoMatchError(err)

@@ -121,7 +121,8 @@ func (c *command) attachToTenants(ctx context.Context, composites []*objects.Obj
 		c.notef("Some columns are empty: %v", err)
 	}
 	for _, o := range slices.Concat(databases, logins) {
-		name := o.GetLabels()[objects.LabelClaim] // If the Tenant is a claim, it is not the controller.
+		// A Tenant is either a claim, which this label names, or the controlling composite resource.
+		name := o.GetLabels()[objects.LabelClaim]
 		if owner := metav1.GetControllerOf(o); owner != nil && owner.Kind == v1alpha1.TenantGroupVersionKind.Kind {
 			name = owner.Name
 		}
@@ -141,7 +142,7 @@ func (c *command) objectStatus(o *objects.Object) objectStatus {
 		s.Usage = objects.Field[*postgresqlv1alpha1.UsageObservation](database, "status", "atProvider", "usage")
 	}
 	if o.GroupVersionKind() == v1alpha1.TenantGroupVersionKind {
-		for _, login := range append([]string{""}, loginNames(o)...) {
+		for _, login := range append([]string{""}, loginNames(o)...) { // "" is the owner role.
 			s.Credentials = append(s.Credentials, c.credentialStatus(o, login))
 		}
 	}
@@ -171,7 +172,6 @@ func (c *command) credentialStatus(o *objects.Object, login string) credentialSt
 	}
 }
 
-// printStatuses prints a table for each kind.
 func (c *command) printStatuses(statuses []objectStatus, withCredentials bool) {
 	if len(statuses) == 0 {
 		c.printf("Nothing found. Select a namespace with -n, or all with -A.\n")
@@ -213,6 +213,7 @@ func (c *command) statusRow(s objectStatus) []cell {
 			connections += fmt.Sprintf("/%d", u.ConnectionLimit)
 		}
 	}
+	// One column covers the previous passwords of all logins. "in use" takes precedence over "valid".
 	for _, credential := range s.Credentials {
 		if p := credential.Previous; p != nil && (len(p.Users) > 0 || p.Overdue) {
 			previous = "in use"

@@ -65,8 +65,8 @@ func (r credentialRef) explainCommand() string {
 
 // readLogin returns the login in the Secret of a credential.
 func (c *command) readLogin(ctx context.Context, r credentialRef) (*libpq.Login, error) {
-	// The Tenant has the name of the Secret. Users who can read only the Secret get the default name:
-	// TENANT-db, or TENANT-db-LOGIN.
+	// Read the Secret's name from the Tenant. If the user may not read the Tenant, assume the default
+	// name: TENANT-db, or TENANT-db-LOGIN.
 	name := strings.TrimSuffix(r.tenant+"-db-"+r.login, "-")
 	if o, err := r.get(ctx, c.kube); err == nil {
 		name = cmp.Or(r.secret(o), name)
@@ -96,7 +96,6 @@ func loginNames(o *objects.Object) (names []string) {
 	return names
 }
 
-// completeTenants returns a function that completes up to n arguments with names of Tenants.
 func (c *command) completeTenants(n int) cobra.CompletionFunc {
 	return c.complete(n, objects.Kind{GroupVersionKind: v1alpha1.TenantGroupVersionKind})
 }

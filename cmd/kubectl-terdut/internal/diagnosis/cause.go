@@ -50,10 +50,10 @@ func rootCause(o *objects.Object) problem {
 		return own // Crossplane cannot compose it, so its composed resources are not the cause.
 	}
 	causes := composedCauses(o)
-	// A composite resource often copies the reason of a composed resource. Find the original. Several
-	// can have this reason, so prefer those from which the condition gets its reasons.
+	// A composite resource often copies the reason of a composed resource. Return the original. If
+	// several composed resources have this reason, prefer one that the condition is about.
 	sameReason := slices.DeleteFunc(slices.Clone(causes), func(p problem) bool { return p.Reason != own.Reason })
-	if i := slices.IndexFunc(sameReason, own.canComeFrom); i >= 0 {
+	if i := slices.IndexFunc(sameReason, own.isAbout); i >= 0 {
 		return sameReason[i]
 	}
 	if len(sameReason) > 0 {
@@ -65,14 +65,21 @@ func rootCause(o *objects.Object) problem {
 	return own
 }
 
-// canComeFrom reports whether the condition of a composite resource gets its reasons from the object of
-// another problem. Of the conditions of a Tenant, only LoginsReady is about additional logins.
-func (p problem) canComeFrom(composed problem) bool {
+// isAbout reports whether p, a condition of a composite resource, covers the composed resource that
+// has the other problem. For example, a Tenant's LoginsReady covers its PGLogins.
+func (p problem) isAbout(composed problem) bool {
+	// Each kind has a table of reasons. Includes lists the tables from which a condition copies reasons.
 	conditionType := p.conditionType()
-	sourceKind := slices.Contains(p.object.Reasons().Includes[conditionType], composed.object.Reasons())
+	if !slices.Contains(p.object.Reasons().Includes[conditionType], composed.object.Reasons()) {
+		return false
+	}
+	// The kind is not enough: both a Tenant's owner role and its additional logins have BaoSecrets.
 	name := composed.object.GetAnnotations()[objects.AnnotationResourceName]
-	ofLogin := strings.HasPrefix(name, "login-") || strings.HasPrefix(name, "credential-") // The owner's is "credential".
-	return sourceKind && ofLogin == (conditionType == v1alpha1.TypeLoginsReady)
+	ofAdditionalLogin := strings.HasPrefix(name, "login-") || strings.HasPrefix(name, "credential-") // The owner's is "credential".
+	if conditionType == v1alpha1.TypeLoginsReady {
+		return ofAdditionalLogin
+	}
+	return !ofAdditionalLogin
 }
 
 // composedCauses returns the problems of the composed resources, except steps that only wait. A
@@ -138,18 +145,18 @@ func (p problem) conditionType() string {
 	return p.Type
 }
 
-// ofConfig returns the problem of the provider config that the object uses. It returns p if the
-// config is healthy, or if the user cannot read it.
-func (p problem) ofConfig(ctx context.Context, kube client.Reader) problem {
+// orConfigProblem returns the problem of the provider config that the object uses. It returns p
+// if the config is healthy, or if the user cannot read it.
+func (p problem) orConfigProblem(ctx context.Context, kube client.Reader) problem {
 	if config, err := p.object.Config(ctx, kube); err == nil && config.Condition(objects.Healthy).Status == metav1.ConditionFalse {
 		return problem{config, config.Condition(objects.Healthy)}
 	}
 	return p
 }
 
-// ofPackages returns the problem of a package of the product. It returns p if all are healthy, or if
-// the user cannot read them.
-func (p problem) ofPackages(ctx context.Context, kube client.Reader) problem {
+// orPackageProblem returns the problem of the provider or a function. It returns p if all are
+// healthy, or if the user cannot read them.
+func (p problem) orPackageProblem(ctx context.Context, kube client.Reader) problem {
 	packages, _ := objects.Packages(ctx, kube)
 	for _, o := range packages {
 		if healthy := o.Condition(objects.Healthy); healthy.Status != metav1.ConditionTrue {

@@ -23,7 +23,7 @@ import (
 // gracePeriod is how long a step can be in progress before it counts as stuck.
 const gracePeriod = 5 * time.Minute
 
-// An Explanation is the result for one object.
+// An Explanation says what is wrong with one object, who is affected, and what to do.
 type Explanation struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace,omitempty"`
@@ -48,7 +48,7 @@ type Explanation struct {
 
 	object   *objects.Object
 	deleting bool
-	// age is the time since Since.
+	// age is how long the problem has lasted, or 0 if Since is nil.
 	age time.Duration
 }
 
@@ -63,8 +63,10 @@ func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now tim
 		status := objects.Field[v1alpha1.TenantStatus](o, "status")
 		x.PreviousLogins = status.PreviousLogins()
 	}
-	p := rootCause(o)
-	if x.Ready && !x.deleting {
+	var p problem
+	if !x.Ready || x.deleting {
+		p = rootCause(o)
+	} else {
 		p = warning(o)
 		if p.Reason == "" { // There is no problem.
 			x.Impact, x.Applications = impactOf(o, p)
@@ -78,9 +80,9 @@ func Explain(ctx context.Context, kube client.Reader, o *objects.Object, now tim
 		x.age = now.Sub(x.Since.Time)
 	}
 	// An unhealthy provider config is the deeper cause. So is an unhealthy package, if a step is stuck.
-	p = p.ofConfig(ctx, kube)
+	p = p.orConfigProblem(ctx, kube)
 	if p.waits() && x.age > gracePeriod {
-		p = p.ofPackages(ctx, kube)
+		p = p.orPackageProblem(ctx, kube)
 	}
 	x.Reason, x.Source, x.Message = cmp.Or(p.Reason, "NoConditions"), p.object.Title(), p.Message
 	if !x.deleting {
@@ -125,8 +127,10 @@ func since(o *objects.Object, p problem) *metav1.Time {
 			return &c.LastTransitionTime
 		}
 	}
-	// A Ready object with a new spec stopped being Ready at an unknown time.
-	if t := o.GetCreationTimestamp(); !t.IsZero() && o.Condition(objects.Ready).Status != metav1.ConditionTrue {
+	if o.Condition(objects.Ready).Status == metav1.ConditionTrue {
+		return nil // The condition is stale, for example after a change of the spec, whose time is unknown.
+	}
+	if t := o.GetCreationTimestamp(); !t.IsZero() { // The object has never been Ready.
 		return &t
 	}
 	return nil
@@ -169,14 +173,15 @@ func (x *Explanation) lookUp(p problem) (reasons.Entry, *reasons.Table) {
 // placeholder matches the words of a command that stand for a name.
 var placeholder = regexp.MustCompile(`\b[A-Z]{4,}\b`)
 
-// expand replaces the placeholders in a command. root is the explained object, and o reports the
-// problem. A kind such as PGDATABASE stands for that resource's name. Unknown words stay.
-func expand(command string, root, o *objects.Object) string {
-	if o.GetNamespace() == "" {
+// expand replaces the placeholders in a command. root is the explained object, and source reports
+// the problem. A kind such as PGDATABASE stands for that resource's name. Unknown words stay.
+func expand(command string, root, source *objects.Object) string {
+	if source.GetNamespace() == "" {
 		command = strings.Replace(command, " -n NAMESPACE", "", 1)
 	}
 	values := map[string]string{
-		"NAMESPACE": o.GetNamespace(), "NAME": o.GetName(), "KIND": o.Resource(), "OBJECT": root.Resource() + "/" + root.GetName(), "SECRET": secretOf(root),
+		"NAMESPACE": source.GetNamespace(), "NAME": source.GetName(), "KIND": source.Resource(),
+		"OBJECT": root.Resource() + "/" + root.GetName(), "SECRET": secretOf(root),
 	}
 	return placeholder.ReplaceAllStringFunc(command, func(word string) string {
 		if found := root.Find(word); found != nil {
@@ -186,7 +191,7 @@ func expand(command string, root, o *objects.Object) string {
 	})
 }
 
-// String returns the explanation for people.
+// String returns the explanation for the text output.
 func (x *Explanation) String() string {
 	lines := []string{x.describe()}
 	for _, p := range x.PreviousLogins {

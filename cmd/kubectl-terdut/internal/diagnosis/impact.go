@@ -52,20 +52,21 @@ func secretOf(o *objects.Object) string {
 }
 
 // loginImpact reports whether the login in the Secret works. It relies on LoginVerified, the result
-// of the provider's last login with that Secret. Known failures come first, then doubts.
+// of the provider's last login with that Secret. A known failure overrides a successful login.
 func loginImpact(o *objects.Object, p problem) (impact, string) {
 	secret := secretOf(o)
 	if secret == "" {
 		return "", ""
 	}
 	login, db := o.Condition(v1alpha1.TypeLoginVerified), o.Find(postgresqlv1alpha1.PGDatabaseKind)
-	// The provider does not verify the login while it does not run, cannot reconcile the object, or
-	// does not know whether the server is the right one.
+	// LoginVerified is stale while the provider does not run, cannot reconcile the PGDatabase, or does
+	// not know whether the server is the right one.
 	providerDown := p.object.GetKind() == "Provider"
 	notSynced := db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse
 	serverInDoubt := slices.Contains([]string{string(postgresqlv1alpha1.ReasonIdentityChanged), string(postgresqlv1alpha1.ReasonRestoredCopy)}, p.Reason)
-	unverified := providerDown || notSynced || serverInDoubt
+	stale := providerDown || notSynced || serverInDoubt
 	succeeded := login.Status == metav1.ConditionTrue
+	neverSucceeded := !succeeded && db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == ""
 	switch {
 	case p.Reason == string(postgresqlv1alpha1.ReasonDataLost) && p.object.GetKind() == postgresqlv1alpha1.PGDatabaseKind:
 		return impactFailing, "Applications probably fail: the provider does not find the database on the server."
@@ -75,11 +76,11 @@ func loginImpact(o *objects.Object, p problem) (impact, string) {
 		return impactFailing, fmt.Sprintf("Applications probably fail: the provider cannot log in at the address in Secret %q.", secret)
 	case succeeded && slices.Contains(serverProblems, p.Reason):
 		return impactUnknown, fmt.Sprintf("Applications are probably affected too. The last login with Secret %q succeeded, but was before this problem.", secret)
-	case succeeded && !unverified && login.Reason == string(postgresqlv1alpha1.ReasonAddressNotChecked):
+	case succeeded && !stale && login.Reason == string(postgresqlv1alpha1.ReasonAddressNotChecked):
 		return impactUnknown, login.Message
-	case succeeded && !unverified:
+	case succeeded && !stale:
 		return impactNone, "Applications are not affected: " + loginWorks(secret)
-	case !succeeded && db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == "":
+	case neverSucceeded:
 		return impactFailing, fmt.Sprintf("Applications that need Secret %q cannot start yet: no login with it has succeeded.", secret)
 	}
 	return impactUnknown, fmt.Sprintf("Applications may be affected: the login in Secret %q cannot be verified now.", secret)

@@ -57,7 +57,7 @@ func FromSecret(data map[string][]byte) (*Login, error) {
 	}
 	// Ignore PGSERVICE, which would override the settings, and PGOPTIONS, meant for another login.
 	l.inherited = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PGSERVICE=") || strings.HasPrefix(v, "PGOPTIONS=") })
-	l.settings["options"] = ""
+	l.settings["options"] = "" // The driver does not use inherited, and would read PGOPTIONS itself.
 
 	if len(data["ca.crt"]) == 0 {
 		if l.settings["sslmode"] == "verify-full" {

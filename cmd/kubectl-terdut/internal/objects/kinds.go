@@ -40,7 +40,7 @@ var (
 // would make the plugin much larger.
 var accessVersion = schema.GroupVersion{Group: "access." + openbaov1alpha1.SchemeGroupVersion.Group, Version: "v1alpha1"}
 
-// Kinds are all kinds that can be explained. Composite resources are first.
+// Kinds are all kinds that can be explained. Composites relies on the order: it returns the first four.
 var Kinds = []Kind{
 	{v1alpha1.TenantGroupVersionKind, reasons.Tenant},
 	{v1alpha1.TerdutServerGroupVersionKind, reasons.TerdutServer},
@@ -90,7 +90,7 @@ func IsAbsent(err error) bool { return kerrors.IsNotFound(err) || meta.IsNoMatch
 func (o *Object) Reasons() *reasons.Table {
 	gk := o.GroupVersionKind().GroupKind()
 	for _, k := range Kinds {
-		if k.Group == gk.Group && k.Kind == strings.TrimPrefix(gk.Kind, "X") { // XTenant is behind the claim Tenant.
+		if k.Group == gk.Group && k.Kind == strings.TrimPrefix(gk.Kind, "X") { // XTenant is the composite resource of the claim Tenant.
 			return k.Reasons
 		}
 	}

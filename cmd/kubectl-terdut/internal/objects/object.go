@@ -63,8 +63,8 @@ func List(ctx context.Context, kube client.Reader, gvk schema.GroupVersionKind, 
 	return out, nil
 }
 
-// Get returns an object with those composed resources that the user can read. The conditions of the
-// object itself are enough to explain most problems.
+// Get returns an object with its composed resources. It skips those that it cannot read, because the
+// conditions of the object itself explain most problems.
 func Get(ctx context.Context, kube client.Reader, gvk schema.GroupVersionKind, namespace, name string) (*Object, error) {
 	if gvk.Kind == clusterProviderConfig {
 		namespace = ""
@@ -75,7 +75,7 @@ func Get(ctx context.Context, kube client.Reader, gvk schema.GroupVersionKind, n
 		return nil, fmt.Errorf("cannot read %s %q: %w", gvk.GroupKind(), name, err)
 	}
 	if r := o.CompositeRef(); r != nil {
-		o.Composed = ofClaim(ctx, kube, o, r)
+		o.Composed = composedOfClaim(ctx, kube, o, r)
 	}
 	for _, r := range o.ResourceRefs() {
 		if composed, err := Get(ctx, kube, r.GroupVersionKind(), cmp.Or(r.Namespace, namespace), r.Name); err == nil {
@@ -85,15 +85,14 @@ func Get(ctx context.Context, kube client.Reader, gvk schema.GroupVersionKind, n
 	return o, nil
 }
 
-// ofClaim returns the composed resources of a claim.
-func ofClaim(ctx context.Context, kube client.Reader, claim *Object, ref *corev1.ObjectReference) (out []*Object) {
+func composedOfClaim(ctx context.Context, kube client.Reader, claim *Object, ref *corev1.ObjectReference) (out []*Object) {
 	if composite, err := Get(ctx, kube, ref.GroupVersionKind(), "", ref.Name); err == nil {
 		if composite.Condition(Synced).Status == metav1.ConditionFalse {
 			out = append(out, &Object{Unstructured: composite.Unstructured}) // Crossplane does not copy this condition to the claim.
 		}
 		return append(out, composite.Composed...)
 	}
-	// Application teams cannot read the composite resource, and often only some kinds.
+	// Application teams cannot read the composite resource. Search by label, in the kinds they can list.
 	for _, k := range Kinds {
 		found, _ := List(ctx, kube, k.GroupVersionKind, client.InNamespace(claim.GetNamespace()), client.MatchingLabels{LabelClaim: claim.GetName()})
 		out = append(out, found...)

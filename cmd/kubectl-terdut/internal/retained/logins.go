@@ -79,8 +79,7 @@ func (f *Finder) openbao(ctx context.Context) (*openbao.Client, string, error) {
 	return bao, cmp.Or(spec.Mount, "kv"), err
 }
 
-// caBundle returns the CA certificates in the file that a variable names, or those of a provider
-// config.
+// caBundle returns the CA certificates in the file that a variable names, or else the config's.
 func caBundle(ctx context.Context, kube client.Reader, variable string, inline *string, ref *commonv1alpha1.SecretKeySelector) ([]byte, error) {
 	file := os.Getenv(variable)
 	if file == "system" { // The certificates of the operating system, as in libpq.

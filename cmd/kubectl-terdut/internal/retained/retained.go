@@ -64,8 +64,9 @@ type Finder struct {
 	ProviderNamespace string
 	// Out gets the roles that cannot be dropped, and ErrOut the reasons why a list is Incomplete.
 	Out, ErrOut io.Writer
-	Incomplete  bool
 
+	// List sets Incomplete, and the fields below.
+	Incomplete bool
 	// controlPlane is the UID of the namespace kube-system, which identifies this cluster.
 	controlPlane string
 	// restoredCopy is true in a cluster that was restored from a backup. It lacks the newer objects
@@ -75,7 +76,8 @@ type Finder struct {
 
 var errNotRetained = errors.New("it is not retained any more")
 
-// onlyMarked, which is nil, makes Instance.Retained list only the data that is marked as retained.
+// Instance.Retained takes a function that lists the existing objects, to find unmarked data without an
+// owner. With onlyMarked, which is nil, it returns only the data that is marked as retained.
 var onlyMarked postgresql.Existing
 
 // List returns everything that deleted objects of this cluster left behind.
@@ -122,8 +124,11 @@ func (f *Finder) existingUIDs(ctx context.Context) (map[string]bool, error) {
 		postgresqlv1alpha1.PGDatabaseGroupVersionKind, postgresqlv1alpha1.PGLoginGroupVersionKind, openbaov1alpha1.BaoSecretGroupVersionKind,
 	} {
 		found, err := objects.List(ctx, f.Kube, gvk)
-		// The managed resources also work without the kinds of composite resources.
-		if optional := meta.IsNoMatchError(err) && gvk.Group == v1alpha1.SchemeGroupVersion.Group; err != nil && !optional {
+		// Composite kinds are optional: a cluster can use the managed resources alone.
+		if isComposite := gvk.Group == v1alpha1.SchemeGroupVersion.Group; isComposite && meta.IsNoMatchError(err) {
+			continue
+		}
+		if err != nil {
 			return nil, err
 		}
 		for _, o := range found {
@@ -184,9 +189,9 @@ func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgr
 	reservation := postgresql.Reservation{Names: r.Names, Owner: r.Owner}
 	toDrop := reservation.Logins() // The second login, if there is one, and then the role.
 	switch {
-	case r.Database == "": // KindRole
+	case r.Database == "": // KindRole: there is no database to drop.
 		toDrop[0].Database = r.Role // A placeholder: the client requires a valid database name.
-	case r.Imported: // KindImport
+	case r.Imported: // KindImport: keep the database and its role, and drop only the second login.
 		toDrop = slices.DeleteFunc(toDrop, func(login postgresql.Reservation) bool { return login.Role == r.Role })
 	default: // KindDatabase
 		const terminateSessions = false // An open session means that the database is still in use.
@@ -222,7 +227,7 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 	}
 	var uids map[string]bool
 	if !f.restoredCopy {
-		// List the objects last. Otherwise a KV secret that is created in between would seem to have none.
+		// List the objects last. Otherwise a KV secret created in between would seem to have no owner.
 		if uids, err = f.existingUIDs(ctx); err != nil {
 			return nil, err
 		}
@@ -239,8 +244,12 @@ func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {
 		if tags[openbao.TagRetained] != "" {
 			item.Remove = func(ctx context.Context) (bool, error) {
 				// A new object can have taken it over in the meantime.
-				if current, err := bao.ReadMetadata(ctx, mount, path); err != nil || !maps.Equal(current.CustomMetadata, tags) {
-					return false, cmp.Or(err, errNotRetained)
+				current, err := bao.ReadMetadata(ctx, mount, path)
+				if err != nil {
+					return false, err
+				}
+				if !maps.Equal(current.CustomMetadata, tags) {
+					return false, errNotRetained
 				}
 				return false, bao.DeleteMetadata(ctx, mount, path)
 			}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// beginSQL starts a transaction that cannot write. It takes no snapshot yet. Without
-	// row_security, a policy causes an error instead of hiding rows.
+	// beginSQL starts a transaction that cannot write. It takes no snapshot yet. With
+	// row_security off, a policy causes an error instead of hiding rows.
 	beginSQL = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path = pg_catalog; SET LOCAL row_security = off;
 		SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0; SET LOCAL lock_timeout = '` + lockTimeout + `';`
 	lockTimeout = "30s"
@@ -26,23 +26,23 @@ const (
 	// contentSQL selects examples of what makes a database not empty.
 	contentSQL = relationsSQL + ` AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S') UNION SELECT 'large objects' FROM pg_largeobject_metadata ORDER BY 1 LIMIT 3`
 
-	// objectsSQL has the schemas, extensions, event triggers and functions, which even an empty
-	// database can have. In the target, they are "provided": a restore must not create them again.
-	// Functions of the user's own role do not count, nor those of PostgreSQL (OIDs below 16384).
+	// Even an empty target has schemas, extensions, event triggers and functions. The restore must
+	// not create these "provided" objects again. objectsSQL is the FROM clause that lists such objects.
+	// Functions that the user's role owns are not provided. OIDs below 16384 are built in.
 	objectsSQL = `(SELECT tableoid, oid, true AS provided FROM pg_namespace
 		UNION ALL SELECT tableoid, oid, true FROM pg_extension
 		UNION ALL SELECT tableoid, oid, true FROM pg_event_trigger
 		UNION ALL SELECT tableoid, oid, NOT pg_has_role(proowner, 'USAGE') FROM pg_proc WHERE oid >= 16384) o, pg_identify_object(o.tableoid, o.oid, 0)`
-	// providedSQL selects their names in the target. existingSQL selects the catalog IDs of the objects
-	// with these names in the source, by which pg_restore lists them.
+	// providedSQL runs in the target. It names the provided objects, such as "schema public".
 	providedSQL = `SELECT type || ' ' || identity FROM ` + objectsSQL + ` WHERE provided`
-	existingSQL = `SELECT o.tableoid || ' ' || o.oid FROM ` + objectsSQL + ` WHERE type || ' ' || identity = ANY ($1::text[])`
+	// catalogIDsSQL runs in the source. It converts the names in $1 to the IDs that pg_restore lists.
+	catalogIDsSQL = `SELECT o.tableoid || ' ' || o.oid FROM ` + objectsSQL + ` WHERE type || ' ' || identity = ANY ($1::text[])`
 
 	// readOnlySQL selects the tables of extensions whose rows pg_dump includes, but which the user
 	// cannot write. An example is spatial_ref_sys of PostGIS.
 	readOnlySQL = `SELECT t::regclass::text FROM pg_extension, unnest(extconfig) t WHERE NOT has_table_privilege(t, 'INSERT, UPDATE')`
-	// restrictedSQL selects the SECURITY DEFINER functions that PUBLIC cannot call in the source. It can
-	// call their copies, because privileges are not copied.
+	// restrictedSQL selects the SECURITY DEFINER functions that PUBLIC cannot call in the source, except
+	// the provided ones in $1. PUBLIC can call their copies, because privileges are not copied.
 	restrictedSQL = `SELECT identity FROM pg_proc p, pg_identify_object(p.tableoid, p.oid, 0)
 		WHERE prosecdef AND NOT has_function_privilege('public', p.oid, 'EXECUTE') AND type || ' ' || identity <> ALL ($1::text[])`
 )
@@ -63,7 +63,7 @@ func (c *Copy) open(ctx context.Context, login *libpq.Login) (*session, error) {
 	}
 	var version int
 	var serverPID uint32
-	// The owner of the database controls search_path, so this query must not use an operator.
+	// The database's owner controls search_path and could redefine operators, so this query uses none.
 	err = conn.QueryRow(ctx, `SELECT pg_catalog.current_setting('server_version_num')::int, pg_catalog.pg_backend_pid()`).Scan(&version, &serverPID)
 	s := &session{Conn: conn, major: version / 10000}
 	behindProxy := serverPID != conn.PgConn().PID() // A proxy gives its clients a process ID of its own.
@@ -116,9 +116,9 @@ func (s *session) countRows(ctx context.Context) (map[string]int64, error) {
 type snapshot struct {
 	*session
 
-	id         string
-	existing   []string // Catalog IDs of the objects that the target already has.
-	restricted []string // SECURITY DEFINER functions that PUBLIC cannot call.
+	id          string
+	providedIDs []string // Catalog IDs of the objects that the target already has.
+	restricted  []string // SECURITY DEFINER functions that PUBLIC cannot call.
 }
 
 func (c *Copy) openSnapshot(ctx context.Context, target *emptyTarget) (*snapshot, error) {
@@ -134,7 +134,7 @@ func (c *Copy) openSnapshot(ctx context.Context, target *emptyTarget) (*snapshot
 		out.restricted, err = s.list(ctx, restrictedSQL, target.provided)
 	}
 	if err == nil {
-		out.existing, err = s.list(ctx, existingSQL, target.provided)
+		out.providedIDs, err = s.list(ctx, catalogIDsSQL, target.provided)
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
@@ -142,13 +142,17 @@ func (c *Copy) openSnapshot(ctx context.Context, target *emptyTarget) (*snapshot
 	return out, nil
 }
 
-// lockTables starts a new transaction that has its locks before its snapshot. Otherwise a table that
-// a migration rewrites would look empty, both to pg_dump and in the count.
+// lockTables locks all tables before the transaction takes its snapshot. Otherwise a table that a
+// migration rewrites would look empty, both to pg_dump and in the count.
 func (s *session) lockTables(ctx context.Context) error {
 	tables, err := s.list(ctx, tablesSQL)
-	if err != nil || len(tables) == 0 {
+	if err != nil {
 		return err
 	}
+	if len(tables) == 0 {
+		return nil
+	}
+	// The query above has taken a snapshot, so start a new transaction.
 	if _, err := s.Exec(ctx, "ROLLBACK"); err != nil {
 		return err
 	}

@@ -60,11 +60,10 @@ func checkPrograms(ctx context.Context, source, target int) error {
 
 // A dump is a running pg_dump.
 type dump struct {
-	cmd    *exec.Cmd
-	stderr bytes.Buffer
-	// archive is its output, and contents is the table of contents of the archive.
-	archive  io.Reader
-	contents string
+	cmd             *exec.Cmd
+	stderr          bytes.Buffer
+	archive         io.Reader // The output of pg_dump.
+	tableOfContents string
 }
 
 // startDump starts pg_dump and waits for the table of contents, with which an archive begins.
@@ -90,7 +89,7 @@ func startDump(ctx context.Context, source *libpq.Login, snapshotID string, with
 	if err != nil {
 		return nil, d.fail(ctx, err)
 	}
-	d.archive, d.contents = io.MultiReader(head, stdout), string(contents)
+	d.archive, d.tableOfContents = io.MultiReader(head, stdout), string(contents)
 	return d, nil
 }
 
@@ -115,7 +114,7 @@ func (d *dump) fail(ctx context.Context, err error) error {
 // restore runs the pipeline pg_dump | pg_restore | psql, without the objects that the target already
 // has. psql first runs compare.sql, which begins the transaction and creates a deferred trigger. At
 // COMMIT, the trigger fails unless each table has the number of rows in counts.
-func (c *Copy) restore(ctx context.Context, d *dump, existing []string, counts map[string]int64) error {
+func (c *Copy) restore(ctx context.Context, d *dump, providedIDs []string, counts map[string]int64) error {
 	dir, err := os.MkdirTemp("", "terdut-copy-")
 	if err != nil {
 		return err
@@ -126,7 +125,7 @@ func (c *Copy) restore(ctx context.Context, d *dump, existing []string, counts m
 	// is JSON in hexadecimal, so that table names need no quoting.
 	countsJSON, err := json.Marshal(counts)
 	if err := errors.Join(err,
-		os.WriteFile(list, []byte(selectEntries(d.contents, existing)), 0o600),
+		os.WriteFile(list, []byte(selectEntries(d.tableOfContents, providedIDs)), 0o600),
 		os.WriteFile(compare, fmt.Appendf(nil, "\\set counts %x\n%s", countsJSON, compareSQL), 0o600),
 	); err != nil {
 		return err
@@ -142,11 +141,12 @@ func (c *Copy) restore(ctx context.Context, d *dump, existing []string, counts m
 	psql := exec.CommandContext(ctx, "psql", "--dbname="+c.Target.ConnString(), "--no-password", "--no-psqlrc", "--quiet", "--output="+os.DevNull,
 		"--set=ON_ERROR_STOP=1", "--set=tables="+tablesSQL, "--file="+compare, "--file=-")
 	psql.Env, psql.Stdin = c.Target.Environment(), script
-	// After an interrupt, psql cancels its statement. Windows cannot send one, and kills it later.
+	// SIGINT makes psql cancel its statement. Windows has no SIGINT, so there WaitDelay kills psql.
 	psql.Cancel, psql.WaitDelay = func() error { return psql.Process.Signal(os.Interrupt) }, 5*time.Second
-	_, err = psql.Output()
-	_ = script.Close() // This ends pg_restore if psql has failed.
-	if err := cmp.Or(err, restore.Wait()); err != nil {
+	_, psqlErr := psql.Output() // Unlike Run, this keeps stderr in the error, where fail reads it.
+	_ = script.Close()          // This ends pg_restore if psql has failed.
+	restoreErr := restore.Wait()
+	if err := cmp.Or(psqlErr, restoreErr); err != nil {
 		return d.fail(ctx, fmt.Errorf("%w %s", err, bytes.TrimSpace(stderr.Bytes())))
 	}
 	return nil
@@ -168,17 +168,17 @@ func start(cmd *exec.Cmd) (io.ReadCloser, error) {
 //	;	depends on: 2
 var entry = regexp.MustCompile(`(?m)^(\d+); (\d+ \d+) (.*)(?:\n;\tdepends on: (\d+))?`)
 
-// selectEntries returns the IDs of the entries to restore, one a line. It leaves out the objects with
-// the existing catalog IDs. It also leaves out their comments, which only their owner can set.
-func selectEntries(contents string, existing []string) string {
+// selectEntries returns the IDs of the entries to restore, one a line. It leaves out the objects that
+// the target already has (providedIDs), and their comments, which only their owner can set.
+func selectEntries(tableOfContents string, providedIDs []string) string {
 	var selected strings.Builder
 	skipped := map[string]bool{}
-	for _, match := range entry.FindAllStringSubmatch(contents, -1) {
+	for _, match := range entry.FindAllStringSubmatch(tableOfContents, -1) {
 		id, catalogID, description, dependency := match[1], match[2], match[3], match[4]
 		commentOnSkipped := strings.HasPrefix(description, "COMMENT ") && skipped[dependency]
 		// The target already has the schema public, but the dump often has no entry for it to skip.
 		commentOnPublic := strings.HasPrefix(description, "COMMENT - SCHEMA public ")
-		if slices.Contains(existing, catalogID) {
+		if slices.Contains(providedIDs, catalogID) {
 			skipped[id] = true
 		} else if !commentOnSkipped && !commentOnPublic {
 			selected.WriteString(id + "\n")
@@ -195,7 +195,6 @@ type meter struct {
 	reported time.Time
 }
 
-// Read implements io.Reader.
 func (m *meter) Read(p []byte) (int, error) {
 	n, err := m.from.Read(p)
 	m.bytes += int64(n)

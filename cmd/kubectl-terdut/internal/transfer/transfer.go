@@ -64,8 +64,8 @@ func (c *Copy) Run(ctx context.Context) (*Result, error) {
 	_ = source.Close(ctx) // pg_dump has the snapshot and its own locks.
 
 	c.Report("Copying.")
-	if err := c.restore(ctx, dump, source.existing, counts); err != nil {
-		// A connection can also fail just after the commit.
+	if err := c.restore(ctx, dump, source.providedIDs, counts); err != nil {
+		// The connection may have failed just after the commit, so check that the target is still empty.
 		if _, targetErr := c.inspectTarget(context.WithoutCancel(ctx)); targetErr != nil {
 			return nil, fmt.Errorf("%w\nCheck the target: %w", err, targetErr)
 		}
