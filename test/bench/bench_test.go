@@ -75,7 +75,7 @@ func (s scenario) usageAfterPolls(start usage) (current usage) {
 
 // BenchmarkServers creates TerdutServers at once and deletes them.
 func BenchmarkServers(b *testing.B) {
-	s, pg := newScenario(b), p.Plane.Postgres
+	s, pg := newScenario(b), p.Postgres
 	role, password := strings.ReplaceAll(s.ns, "-", "_"), rand.Text()
 	s.must(p.Client.Create(b.Context(), s.secret("login", password)))
 	s.exec("CREATE ROLE " + role + " LOGIN PASSWORD '" + password + "'")

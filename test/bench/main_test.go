@@ -58,14 +58,14 @@ type scenario struct {
 
 func newScenario(b *testing.B) scenario {
 	b.ReportMetric(0, "ns/op") // This hides the total time, which includes the set-up.
-	c, err := cache.New(p.Plane.Config(), cache.Options{Scheme: p.Client.Scheme()})
+	c, err := cache.New(p.Config(), cache.Options{Scheme: p.Client.Scheme()})
 	s := scenario{B: b, ns: "bench-" + strings.ToLower(rand.Text()), cache: c}
 	s.must(err)
 	// The namespace stays, because its deletion would slow down the next benchmark.
 	s.must(p.Client.Create(b.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 	go c.Start(b.Context()) // Reads from a cache that does not start fail.
 	c.WaitForCacheSync(b.Context())
-	s.superuser, err = p.Plane.Postgres.Connect(b.Context(), "postgres")
+	s.superuser, err = p.Postgres.Connect(b.Context(), "postgres")
 	s.must(err)
 	b.Cleanup(func() { _ = s.superuser.Close(context.Background()) })
 	s.exec("CREATE EXTENSION IF NOT EXISTS pg_stat_statements")

@@ -50,7 +50,7 @@ func (s scenario) usage() (u usage) {
 	controller := managed.ControllerName(postgresqlv1alpha1.PGDatabaseGroupVersionKind.GroupKind().String())
 	u.reconciles = sum(m, "controller_runtime_reconcile_total", func(l model.Metric) bool { return string(l["controller"]) == controller })
 
-	cfg := p.Plane.Config()
+	cfg := p.Config()
 	c, err := rest.HTTPClientFor(cfg)
 	s.must(err)
 	m, err = observability.Scrape(ctx, c, cfg.Host+"/metrics")

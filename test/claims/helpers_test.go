@@ -110,7 +110,7 @@ func externalResourcesOf(t *testing.T, ns, name, database string) externalResour
 		"terdut": `SELECT 0::oid, coalesce(max(owner_uid), ''), coalesce(max(owner_namespace || '/' || owner_name), ''), coalesce(max(state), '')
 			FROM terdut_registry.object WHERE kind = 'database' AND name = $1`,
 	} {
-		c, err := p.Plane.Postgres.Connect(t.Context(), db)
+		c, err := p.Postgres.Connect(t.Context(), db)
 		if err != nil {
 			t.Fatalf("cannot connect: %v", err)
 		}
@@ -138,7 +138,7 @@ func externalResourcesOf(t *testing.T, ns, name, database string) externalResour
 
 // connectionLimit returns the connection limit of a role.
 func connectionLimit(ctx context.Context, role string) (int, error) {
-	c, err := p.Plane.Postgres.Connect(ctx, "postgres")
+	c, err := p.Postgres.Connect(ctx, "postgres")
 	if err != nil {
 		return 0, fmt.Errorf("cannot connect: %w", err)
 	}
@@ -160,7 +160,7 @@ type observer struct {
 // generation.
 func observe(t *testing.T, gvk schema.GroupVersionKind, ns string, check func(*unstructured.Unstructured) error) {
 	t.Helper()
-	c, err := client.NewWithWatch(p.Plane.Config(), client.Options{Scheme: p.Client.Scheme()})
+	c, err := client.NewWithWatch(p.Config(), client.Options{Scheme: p.Client.Scheme()})
 	if err != nil {
 		t.Fatalf("cannot create client: %v", err)
 	}

@@ -156,7 +156,7 @@ func newcomer(t *testing.T, manifest string) (*product.Product, *reader) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server, bao := p.Plane.Postgres, p.Plane.OpenBao
+	server, bao := p.Postgres, p.OpenBao
 	ca := filepath.Join(t.TempDir(), "ca.crt")
 	if err := os.WriteFile(ca, server.CABundle, 0o600); err != nil {
 		t.Fatal(err)
@@ -166,7 +166,7 @@ func newcomer(t *testing.T, manifest string) (*product.Product, *reader) {
 		"PGSSLMODE": "verify-full", "PGSSLROOTCERT": ca, "BAO_ADDR": bao.Address, "BAO_TOKEN": bao.RootToken,
 	}
 	r := newReader(t, map[string]string{"kubectl": tools[toolchain.Kubectl], "kubectl-terdut": self, "psql": findPSQL(t, self), "bao": self}, logins)
-	r.environment = append(r.environment, "KUBECONFIG="+p.Plane.Kubeconfig)
+	r.environment = append(r.environment, "KUBECONFIG="+p.Kubeconfig)
 	r.values = map[string]string{
 		"REGISTRY": p.Registry(), "VERSION": product.Version, "CONFIGURATION": product.ConfigurationClaims,
 		"POSTGRES_HOST": server.Host, "POSTGRES_PORT": strconv.Itoa(server.Port), "POSTGRES_CA": ca, "OPENBAO_ADDR": bao.Address,
@@ -182,7 +182,7 @@ func newcomer(t *testing.T, manifest string) (*product.Product, *reader) {
 			t.Fatal(err)
 		}
 	}
-	r.joinTeam(t, p.Plane.Kubeconfig)
+	r.joinTeam(t, p.Kubeconfig)
 	return p, r
 }
 
@@ -219,7 +219,7 @@ func start(t *testing.T) *product.Product {
 	}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Log(p.Plane.Failed(errors.New("the test failed")))
+			t.Log(p.Failed(errors.New("the test failed")))
 		}
 		p.Stop()
 	})

@@ -41,7 +41,7 @@ func TestAdoptionIsPerProviderConfig(t *testing.T) {
 	pg.Spec.Credentials.SecretRef.Name = "admin"
 	pg.Spec.Adoptions = []postgresqlv1alpha1.Adoption{{Database: name, AdoptionTarget: target}}
 	bao := &openbaov1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "own"}}
-	bao.Spec.Address, bao.Spec.Mount = p.Plane.OpenBao.Address, openbao.Mount
+	bao.Spec.Address, bao.Spec.Mount = p.OpenBao.Address, openbao.Mount
 	bao.Spec.Auth.Token = &openbaov1alpha1.LocalTokenAuth{SecretRef: commonv1alpha1.LocalSecretKeySelector{Name: "openbao", Key: "token"}}
 	bao.Spec.Adoptions = []openbaov1alpha1.Adoption{{Path: openbao.Mount + "/" + path, AdoptionTarget: target}}
 	for _, o := range []conditioned{pg, bao} {
@@ -64,7 +64,7 @@ func TestAdoptionIsPerProviderConfig(t *testing.T) {
 	binding.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "admin"}
 	binding.Subjects = []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: "developer"}}
 	create(t, binding)
-	cfg := p.Plane.Config()
+	cfg := p.Config()
 	cfg.Impersonate.UserName = "developer"
 	developer, err := client.New(cfg, client.Options{Scheme: p.Client.Scheme()})
 	if err != nil {

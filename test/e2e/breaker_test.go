@@ -12,11 +12,11 @@ import (
 // must become Ready all the same, and so must a team that is added right after that. The other
 // tests change their objects faster than users do, so Crossplane runs with higher limits for them.
 func TestDefaultCircuitBreaker(t *testing.T) {
-	if err := p.Plane.RestartCrossplane(t.Context()); err != nil {
+	if err := p.RestartCrossplane(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := p.Plane.RestartCrossplane(context.Background(), crossplaneArgs...); err != nil {
+		if err := p.RestartCrossplane(context.Background(), crossplaneArgs...); err != nil {
 			t.Error(err)
 		}
 	})

@@ -59,7 +59,7 @@ func (m *manager) updateSecret(t *testing.T, password string) {
 // server returns the server settings. The registry is separate, because another management role
 // owns it.
 func server(ns string) postgresqlv1alpha1.ServerSpec {
-	s := p.Plane.Postgres
+	s := p.Postgres
 	ca := string(s.CABundle)
 	return postgresqlv1alpha1.ServerSpec{Host: s.Host, HostAddr: &s.HostAddr, Port: int32(s.Port), CABundle: &ca, RegistryDatabase: named(ns) + "_registry"}
 }
@@ -79,7 +79,7 @@ func TestConfigInUse(t *testing.T) {
 		LocalSecretReference: commonv1alpha1.LocalSecretReference{Name: m.secret.Name}, Namespace: ns,
 	}
 	bao := &openbaov1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: ns}}
-	bao.Spec.Address, bao.Spec.Mount = p.Plane.OpenBao.Address, openbao.Mount
+	bao.Spec.Address, bao.Spec.Mount = p.OpenBao.Address, openbao.Mount
 	bao.Spec.Auth.Token = &openbaov1alpha1.TokenAuth{SecretRef: commonv1alpha1.SecretKeySelector{
 		LocalSecretKeySelector: commonv1alpha1.LocalSecretKeySelector{Name: "openbao-provider", Key: "token"}, Namespace: local.SystemNamespace,
 	}}

@@ -33,7 +33,7 @@ func gate(t *testing.T, ns, name, seconds string) (int, string) {
 	if err := os.Symlink(tools[toolchain.Kubectl], filepath.Join(bin, "kubectl")); err != nil {
 		t.Fatal(err)
 	}
-	c.Env = append(os.Environ(), "KUBECONFIG="+p.Plane.Kubeconfig, "PATH="+bin+":"+os.Getenv("PATH"))
+	c.Env = append(os.Environ(), "KUBECONFIG="+p.Kubeconfig, "PATH="+bin+":"+os.Getenv("PATH"))
 	out, err := c.CombinedOutput()
 	if exit := (*osexec.ExitError)(nil); errors.As(err, &exit) {
 		return exit.ExitCode(), string(out)

@@ -87,7 +87,7 @@ func TestMissingConfig(t *testing.T) {
 	later.Spec = existing.Spec
 	create(t, later)
 	waitForDatabase(t, d, xpv2.TypeReady, corev1.ConditionTrue, xpv2.ReasonAvailable)
-	if diff := cmp.Diff(p.Plane.Postgres.Host, d.Status.AtProvider.Consumer.Host); diff != "" {
+	if diff := cmp.Diff(p.Postgres.Host, d.Status.AtProvider.Consumer.Host); diff != "" {
 		t.Errorf("consumer: %s", diff)
 	}
 }

@@ -19,7 +19,7 @@ import (
 // roleLogin opens a session like an application.
 func roleLogin(t *testing.T, database, role, password string) *pgx.Conn {
 	t.Helper()
-	cfg, err := pgx.ParseConfig(p.Plane.Postgres.ConnString("postgres"))
+	cfg, err := pgx.ParseConfig(p.Postgres.ConnString("postgres"))
 	if err != nil {
 		t.Fatal("cannot parse connection string")
 	}
@@ -83,7 +83,7 @@ func TestTwoNamesOfOneServer(t *testing.T) {
 	_, _ = ownConfigs(t, winner)
 	ownPG, _ := ownConfigs(t, loser)
 	allow(t, ownPG, func(pc *postgresqlv1alpha1.ClusterProviderConfig) {
-		pc.Spec.Host, pc.Spec.HostAddr = p.Plane.Postgres.HostAddr, nil
+		pc.Spec.Host, pc.Spec.HostAddr = p.Postgres.HostAddr, nil
 	})
 	eventually(t, "the provider config with the other host name to be healthy", func(ctx context.Context) error {
 		if err := p.Client.Get(ctx, client.ObjectKeyFromObject(ownPG), ownPG); err != nil {

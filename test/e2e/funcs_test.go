@@ -200,7 +200,7 @@ func secretData(t *testing.T, ns, name string) map[string][]byte {
 // superuser connects to PostgreSQL as its superuser.
 func superuser(t *testing.T, database string) *pgx.Conn {
 	t.Helper()
-	c, err := p.Plane.Postgres.Connect(t.Context(), database)
+	c, err := p.Postgres.Connect(t.Context(), database)
 	if err != nil {
 		t.Fatalf("cannot connect to PostgreSQL as superuser: %v", err)
 	}

@@ -63,7 +63,7 @@ type session struct{ accessor, account string }
 
 // sessions returns the valid tokens of a role.
 func sessions(ctx context.Context, role string) ([]session, error) {
-	root := p.Plane.OpenBao.Root()
+	root := p.OpenBao.Root()
 	l, err := root.Logical().ListWithContext(ctx, "auth/token/accessors")
 	if err != nil {
 		return nil, err
@@ -85,14 +85,14 @@ func sessions(ctx context.Context, role string) ([]session, error) {
 // clusterBao returns a ClusterProviderConfig without authentication.
 func clusterBao(name string) *openbaov1alpha1.ClusterProviderConfig {
 	pc := &openbaov1alpha1.ClusterProviderConfig{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	pc.Spec.Address, pc.Spec.Mount = p.Plane.OpenBao.Address, openbao.Mount
+	pc.Spec.Address, pc.Spec.Mount = p.OpenBao.Address, openbao.Mount
 	return pc
 }
 
 // localBao returns a ProviderConfig that logs in with a ServiceAccount of its namespace.
 func localBao(ns, name, role string) *openbaov1alpha1.ProviderConfig {
 	pc := &openbaov1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
-	pc.Spec.Address, pc.Spec.Mount = p.Plane.OpenBao.Address, openbao.Mount
+	pc.Spec.Address, pc.Spec.Mount = p.OpenBao.Address, openbao.Mount
 	pc.Spec.Auth.Kubernetes = &openbaov1alpha1.LocalKubernetesAuth{
 		Kubernetes:        openbaov1alpha1.Kubernetes{Role: role},
 		ServiceAccountRef: commonv1alpha1.LocalSecretReference{Name: "app"},

@@ -66,7 +66,7 @@ func change(t *testing.T, n types.NamespacedName, o client.Object, f func()) {
 }
 
 // asSpecified returns an error if PostgreSQL does not match the spec of a Tenant.
-func asSpecified(u *unstructured.Unstructured) error { return asSpecifiedOn(p.Plane.Postgres, u) }
+func asSpecified(u *unstructured.Unstructured) error { return asSpecifiedOn(p.Postgres, u) }
 
 // asSpecifiedOn is asSpecified for any server.
 func asSpecifiedOn(server *postgres.Server, u *unstructured.Unstructured) error {

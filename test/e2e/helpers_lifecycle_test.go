@@ -48,7 +48,7 @@ type history struct {
 // must not throttle any of them. The function each can be nil.
 func watchTenants(t *testing.T, ns string, each func(*unstructured.Unstructured)) *history {
 	t.Helper()
-	c, err := client.NewWithWatch(p.Plane.Config(), client.Options{Scheme: p.Client.Scheme()})
+	c, err := client.NewWithWatch(p.Config(), client.Options{Scheme: p.Client.Scheme()})
 	if err != nil {
 		t.Fatalf("cannot create client: %v", err)
 	}

@@ -118,7 +118,7 @@ func managedIn(t *testing.T, namespaces []string) []*unstructured.Unstructured {
 // counts the object's reconciles in the provider's log.
 func waitForPolls(t *testing.T, n int, objects ...client.Object) {
 	t.Helper()
-	log := filepath.Join(p.Plane.Logs, product.Provider+".log")
+	log := filepath.Join(p.Logs, product.Provider+".log")
 	for _, o := range objects {
 		request := fmt.Appendf(nil, `"request": {"name":%q,"namespace":%q}`, o.GetName(), o.GetNamespace())
 		count := func() int {
@@ -150,7 +150,7 @@ type serverLog int64
 // serverLogFrom returns the log from now on.
 func serverLogFrom(t *testing.T) serverLog {
 	t.Helper()
-	fi, err := os.Stat(p.Plane.Postgres.LogFile)
+	fi, err := os.Stat(p.Postgres.LogFile)
 	if err != nil {
 		t.Fatalf("cannot read the server log: %v", err)
 	}
@@ -159,7 +159,7 @@ func serverLogFrom(t *testing.T) serverLog {
 
 func (l serverLog) text(t *testing.T) string {
 	t.Helper()
-	b, err := os.ReadFile(p.Plane.Postgres.LogFile)
+	b, err := os.ReadFile(p.Postgres.LogFile)
 	if err != nil {
 		t.Fatalf("cannot read the server's log: %v", err)
 	}

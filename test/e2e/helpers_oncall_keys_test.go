@@ -140,7 +140,7 @@ func (s *echoServer) refusals() map[string]int {
 // there are any.
 func watchKeys(t *testing.T, keys *onCallKeys, ns string) {
 	t.Helper()
-	c, err := client.NewWithWatch(p.Plane.Config(), client.Options{Scheme: p.Client.Scheme()})
+	c, err := client.NewWithWatch(p.Config(), client.Options{Scheme: p.Client.Scheme()})
 	if err != nil {
 		t.Fatalf("cannot create client: %v", err)
 	}

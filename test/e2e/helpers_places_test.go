@@ -24,8 +24,8 @@ import (
 func places(t *testing.T) (readable map[string][]byte, secrets map[string][]byte) {
 	t.Helper()
 	readable, secrets = map[string][]byte{}, map[string][]byte{}
-	logs := []string{p.Plane.Postgres.LogFile}
-	if err := filepath.WalkDir(p.Plane.Logs, func(path string, d fs.DirEntry, err error) error {
+	logs := []string{p.Postgres.LogFile}
+	if err := filepath.WalkDir(p.Logs, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
 			logs = append(logs, path)
 		}
@@ -51,11 +51,11 @@ func places(t *testing.T) (readable map[string][]byte, secrets map[string][]byte
 // objects dumps all objects of the API server.
 func objects(t *testing.T, readable, secrets map[string][]byte) {
 	t.Helper()
-	disco, err := discovery.NewDiscoveryClientForConfig(p.Plane.Config())
+	disco, err := discovery.NewDiscoveryClientForConfig(p.Config())
 	if err != nil {
 		t.Fatalf("cannot create discovery client: %v", err)
 	}
-	cfg := p.Plane.Config()
+	cfg := p.Config()
 	cfg.WarningHandler = rest.NoWarnings{} // It also reads deprecated kinds.
 	dyn, err := dynamic.NewForConfig(cfg)
 	if err != nil {

@@ -198,7 +198,7 @@ func waitForDeletion(t *testing.T, o client.Object) {
 // logsIn reports whether a role can log in to a database.
 func logsIn(t *testing.T, database, role, password string) bool {
 	t.Helper()
-	cfg, err := pgx.ParseConfig(p.Plane.Postgres.ConnString("postgres"))
+	cfg, err := pgx.ParseConfig(p.Postgres.ConnString("postgres"))
 	if err != nil {
 		t.Fatal("cannot parse connection string")
 	}

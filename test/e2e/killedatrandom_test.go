@@ -131,7 +131,7 @@ func killAtRandom(t *testing.T) (end func() map[string]int) {
 			case <-time.After(rand.N(maxPause)):
 			}
 			name := []string{product.Provider, toolchain.Crossplane, toolchain.ExternalSecrets}[rand.IntN(3)]
-			kill := p.Plane.Restart
+			kill := p.Restart
 			if name == product.Provider {
 				kill = p.Runtime.Kill
 			}

@@ -29,7 +29,7 @@ func plugin(t *testing.T, args ...string) (code int, out string) {
 	b := &bytes.Buffer{}
 	e := cli.Defaults()
 	e.In, e.Out, e.ErrOut = strings.NewReader(""), b, b
-	code = cli.Run(t.Context(), e, append(args, "--kubeconfig", p.Plane.Kubeconfig))
+	code = cli.Run(t.Context(), e, append(args, "--kubeconfig", p.Kubeconfig))
 	return code, b.String()
 }
 

@@ -169,7 +169,7 @@ func TestNoSecretLeaks(t *testing.T) {
 		"the wrong password of a config":       {value: wrong, holders: []string{"secrets " + ns + "/wrong"}},
 		"the password that a role was given":   {value: stranger},
 		"the SCRAM verifier of the owner":      {value: strings.Trim(snapshot(t, db, "none")["role/rolpassword"], `"`), but: "log postgres.log"},
-		"the superuser's password":             {value: p.Plane.Postgres.Password},
+		"the superuser's password":             {value: p.Postgres.Password},
 		"a value that is known to be in a log": {value: ns},
 	}
 	readable, secrets := places(t)

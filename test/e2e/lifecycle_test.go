@@ -85,8 +85,8 @@ func statusOf(t *testing.T, u *unstructured.Unstructured, data map[string][]byte
 		"port": port, "kvURL": status(u, "kvURL"), "deletionPolicy": status(u, "deletionPolicy"), "observedGeneration": generation,
 	}
 	want := map[string]any{
-		"database": string(data["dbname"]), "owner": string(data["username"]), "host": p.Plane.Postgres.Host, "hostaddr": p.Plane.Postgres.HostAddr,
-		"port": int64(p.Plane.Postgres.Port), "kvURL": p.Plane.OpenBao.Address + "/v1/kv/data/" + kvPath(u), "deletionPolicy": policy,
+		"database": string(data["dbname"]), "owner": string(data["username"]), "host": p.Postgres.Host, "hostaddr": p.Postgres.HostAddr,
+		"port": int64(p.Postgres.Port), "kvURL": p.OpenBao.Address + "/v1/kv/data/" + kvPath(u), "deletionPolicy": policy,
 		"observedGeneration": u.GetGeneration(),
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

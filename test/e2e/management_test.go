@@ -51,7 +51,7 @@ var writing = []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.M
 // the calls.
 func observedBao(t *testing.T, ns string) *calls {
 	t.Helper()
-	u, err := url.Parse(p.Plane.OpenBao.Address)
+	u, err := url.Parse(p.OpenBao.Address)
 	if err != nil {
 		t.Fatalf("cannot parse address: %v", err)
 	}

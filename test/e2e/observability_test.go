@@ -111,7 +111,7 @@ func exampleQueries(t *testing.T) []string {
 // scrape returns the samples of the provider, the functions and Crossplane, and the names of their metrics.
 func scrape(t *testing.T) (series observability.Series, names []string) {
 	t.Helper()
-	targets := map[string]string{"crossplane": p.Plane.CrossplaneMetrics()}
+	targets := map[string]string{"crossplane": p.CrossplaneMetrics()}
 	for _, i := range p.Runtime.Instances() {
 		targets[i.Package] = "http://" + i.MetricsAddress + "/metrics"
 	}

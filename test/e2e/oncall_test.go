@@ -165,7 +165,7 @@ func TestOnCallAllowedNamespaces(t *testing.T) {
 			text.Write(j)
 		}
 	}
-	log, err := os.ReadFile(filepath.Join(p.Plane.Logs, "provider-terdut.log"))
+	log, err := os.ReadFile(filepath.Join(p.Logs, "provider-terdut.log"))
 	if err != nil {
 		t.Fatalf("cannot read the provider's log: %v", err)
 	}

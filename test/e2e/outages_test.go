@@ -57,9 +57,9 @@ func TestComponentOutages(t *testing.T) {
 	}{
 		"PostgreSQLDown": {
 			hold: func(t *testing.T) func() {
-				p.Plane.Postgres.Stop()
+				p.Postgres.Stop()
 				return func() {
-					if err := p.Plane.Postgres.Restart(context.Background()); err != nil {
+					if err := p.Postgres.Restart(context.Background()); err != nil {
 						t.Fatalf("cannot start PostgreSQL: %v", err)
 					}
 				}

@@ -31,11 +31,11 @@ import (
 func TestPackageProtection(t *testing.T) {
 	hook, args := usageWebhook(t)
 	t.Cleanup(func() {
-		if err := p.Plane.RestartCrossplane(context.Background(), crossplaneArgs...); err != nil {
+		if err := p.RestartCrossplane(context.Background(), crossplaneArgs...); err != nil {
 			t.Error(err)
 		}
 	})
-	if err := p.Plane.RestartCrossplane(t.Context(), append(args, crossplaneArgs...)...); err != nil {
+	if err := p.RestartCrossplane(t.Context(), append(args, crossplaneArgs...)...); err != nil {
 		t.Fatal(err)
 	}
 	create(t, hook)

@@ -44,7 +44,7 @@ func TestOtherNamespaces(t *testing.T) {
 	bao := func(ns string) *openbaov1alpha1.ProviderConfig {
 		pc := &openbaov1alpha1.ProviderConfig{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "theirs"}}
 		pc.SetGroupVersionKind(openbaov1alpha1.SchemeGroupVersion.WithKind("ProviderConfig"))
-		pc.Spec.Address, pc.Spec.Mount = p.Plane.OpenBao.Address, openbao.Mount
+		pc.Spec.Address, pc.Spec.Mount = p.OpenBao.Address, openbao.Mount
 		pc.Spec.Auth.Token = &openbaov1alpha1.LocalTokenAuth{SecretRef: commonv1alpha1.LocalSecretKeySelector{Name: "openbao", Key: "token"}}
 		return pc
 	}
@@ -138,7 +138,7 @@ func TestConnectionSecret(t *testing.T) {
 	create(t, first)
 	bothReady(t, first)
 	got := connectionSecret(t, ns, "shared")
-	if string(got.Data["port"]) != fmt.Sprint(p.Plane.Postgres.Port) || string(got.Data["endpoint"]) != p.Plane.Postgres.Host ||
+	if string(got.Data["port"]) != fmt.Sprint(p.Postgres.Port) || string(got.Data["endpoint"]) != p.Postgres.Host ||
 		len(got.Data["password"]) > 0 || !metav1.IsControlledBy(got, first) {
 		t.Errorf("connection Secret has port %q, endpoint %q, and a password: %t", got.Data["port"], got.Data["endpoint"], len(got.Data["password"]) > 0)
 	}

@@ -34,7 +34,7 @@ func TestRestartDuringCreation(t *testing.T) {
 		return nil
 	})
 	kill(t)
-	if err := p.Plane.RestartCrossplane(t.Context(), crossplaneArgs...); err != nil {
+	if err := p.RestartCrossplane(t.Context(), crossplaneArgs...); err != nil {
 		t.Fatal(err)
 	}
 

@@ -38,7 +38,7 @@ func (g *gaps) check(t *testing.T, what string) {
 // watchSecret records each time at which a Secret or a key is missing.
 func watchSecret(t *testing.T, ns, name string, keys ...string) *gaps {
 	t.Helper()
-	c, err := client.NewWithWatch(p.Plane.Config(), client.Options{Scheme: p.Client.Scheme()})
+	c, err := client.NewWithWatch(p.Config(), client.Options{Scheme: p.Client.Scheme()})
 	if err != nil {
 		t.Fatalf("cannot create client: %v", err)
 	}
@@ -136,11 +136,11 @@ func TestStoreSealed(t *testing.T) {
 // sealed seals OpenBao until the returned function is called or the test ends.
 func sealed(t *testing.T) (unseal func()) {
 	t.Helper()
-	if err := p.Plane.OpenBao.Seal(t.Context()); err != nil {
+	if err := p.OpenBao.Seal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	unseal = sync.OnceFunc(func() {
-		if err := p.Plane.OpenBao.Unseal(context.Background()); err != nil {
+		if err := p.OpenBao.Unseal(context.Background()); err != nil {
 			t.Errorf("%v", err)
 		}
 	})

@@ -108,7 +108,7 @@ func applicationTeam(t *testing.T, namespaces ...string) client.Client {
 	for _, ns := range namespaces {
 		bindRole(t, "terdut-team-editor", ns, rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: namespaces[0], Name: "deployer"})
 	}
-	cfg, err := p.Plane.ServiceAccountConfig(t.Context(), namespaces[0], "deployer")
+	cfg, err := p.ServiceAccountConfig(t.Context(), namespaces[0], "deployer")
 	if err != nil {
 		t.Fatal(err)
 	}

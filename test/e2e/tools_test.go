@@ -106,7 +106,7 @@ func tool(t *testing.T, name string, always ...string) func(args ...string) stri
 	return func(args ...string) string {
 		t.Helper()
 		cmd := osexec.CommandContext(t.Context(), path, append(slices.Clone(always), args...)...)
-		cmd.Env = append(os.Environ(), "KUBECONFIG="+p.Plane.Kubeconfig, "HOME="+home)
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+p.Kubeconfig, "HOME="+home)
 		stderr := &bytes.Buffer{}
 		cmd.Stderr = stderr
 		out, err := cmd.Output()

@@ -79,7 +79,7 @@ func TestUnmanagedResources(t *testing.T) {
 		},
 		"Record": {
 			prepare: func(t *testing.T, ns, _ string) {
-				root := p.Plane.OpenBao.Root()
+				root := p.OpenBao.Root()
 				kv := root.KVv2(openbao.Mount)
 				if _, err := kv.Put(t.Context(), "tenants/"+ns+"/orders", map[string]any{"password": password, "other": 1}); err != nil {
 					t.Fatalf("cannot write KV secret: %v", err)

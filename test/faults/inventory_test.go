@@ -49,7 +49,7 @@ func verifyInventory(t *testing.T, ns string, want inventory) {
 	for _, o := range objects(t, ns) {
 		got.Objects = append(got.Objects, o.GetKind())
 	}
-	bao := p.Plane.OpenBao.Root()
+	bao := p.OpenBao.Root()
 	list, err := bao.Logical().ListWithContext(t.Context(), openbao.Mount+"/metadata/tenants/"+ns)
 	must(t, err)
 	if list != nil {
@@ -79,7 +79,7 @@ func objects(t *testing.T, ns string) (all []unstructured.Unstructured) {
 
 // query returns the rows of a query with one column.
 func query(t *testing.T, database, sql string, args ...any) []string {
-	c, err := p.Plane.Postgres.Connect(t.Context(), database)
+	c, err := p.Postgres.Connect(t.Context(), database)
 	must(t, err)
 	defer c.Close(t.Context())
 	rows, _ := c.Query(t.Context(), sql, args...) // CollectRows returns the error.

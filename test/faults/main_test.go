@@ -68,7 +68,7 @@ func proxyAPIServer(cfg *rest.Config) (err error) {
 // proxyServers changes the provider configs to use proxies, which run until the process ends.
 // Applications and External Secrets keep the addresses of the servers.
 func proxyServers(t *testing.T) {
-	pg, bao := p.Plane.Postgres, p.Plane.OpenBao
+	pg, bao := p.Postgres, p.OpenBao
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	must(t, err)
 	sql := &pgProxy{target: net.JoinHostPort(pg.HostAddr, strconv.Itoa(pg.Port))}

@@ -28,7 +28,7 @@ import (
 // observe verifies three rules for each change in the namespace, until the test ends: condition
 // reasons are documented, the Secret of a Ready Tenant works, and no status contains a password.
 func (l *lifecycle) observe() {
-	c, err := client.NewWithWatch(p.Plane.Config(), client.Options{Mapper: p.Client.RESTMapper()})
+	c, err := client.NewWithWatch(p.Config(), client.Options{Mapper: p.Client.RESTMapper()})
 	must(l.t, err)
 	var watches sync.WaitGroup
 	for _, gvk := range []schema.GroupVersionKind{
@@ -129,7 +129,7 @@ func loginWithSecret(ctx context.Context, ns string) error {
 
 // login logs in to the PostgreSQL server.
 func login(ctx context.Context, database, user, password string) error {
-	cfg, err := pgx.ParseConfig(p.Plane.Postgres.ConnString(database))
+	cfg, err := pgx.ParseConfig(p.Postgres.ConnString(database))
 	if err != nil {
 		return errors.New("cannot parse connection string")
 	}

@@ -31,7 +31,7 @@ func standby(t *testing.T, pid int) (*process.Process, string) {
 	}
 	cmd := words("cmdline")
 	s, err := process.Start(process.Spec{
-		Name: "second provider", Path: cmd[0], Args: cmd[1:], Env: env, Dir: p.Plane.Dir, LogFile: filepath.Join(p.Plane.Logs, "provider-standby.log"),
+		Name: "second provider", Path: cmd[0], Args: cmd[1:], Env: env, Dir: p.Dir, LogFile: filepath.Join(p.Logs, "provider-standby.log"),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -59,7 +59,7 @@ func token(t *testing.T, ns, name string, reads bool) string {
 			}
 		})
 	}
-	cfg, err := p.Plane.ServiceAccountConfig(t.Context(), ns, name)
+	cfg, err := p.ServiceAccountConfig(t.Context(), ns, name)
 	if err != nil {
 		t.Fatal(err)
 	}

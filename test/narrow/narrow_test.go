@@ -172,7 +172,7 @@ func namespaceDeleted(t *testing.T) {
 // reach verifies which Secrets the provider can read and write, with reviews and with the
 // provider's token.
 func reach(t *testing.T) {
-	cfg, err := p.Plane.ServiceAccountConfig(t.Context(), local.SystemNamespace, account)
+	cfg, err := p.ServiceAccountConfig(t.Context(), local.SystemNamespace, account)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -301,7 +301,7 @@ func work(t *testing.T) {
 // then.
 func notForbidden(t *testing.T) {
 	t.Helper()
-	log, err := os.ReadFile(filepath.Join(p.Plane.Logs, product.Provider+".log"))
+	log, err := os.ReadFile(filepath.Join(p.Logs, product.Provider+".log"))
 	if err != nil || len(log) == 0 {
 		t.Fatalf("cannot read the provider's log: %v", err)
 	}

@@ -50,7 +50,7 @@ func (p Product) Bash(tb testing.TB, commands string) (string, error) {
 		tb.Fatal(err)
 	}
 	c := exec.CommandContext(tb.Context(), "timeout", fmt.Sprint(Timeout.Seconds()), "bash", "-c", commands)
-	c.Dir, c.Env = root, append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "KUBECONFIG="+p.Plane.Kubeconfig)
+	c.Dir, c.Env = root, append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "KUBECONFIG="+p.Kubeconfig)
 	out, err := c.CombinedOutput()
 	return string(out), err
 }

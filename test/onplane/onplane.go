@@ -79,7 +79,7 @@ func (o Tests) run(m *testing.M) (int, error) {
 	if code == 0 {
 		_ = os.RemoveAll(dir)
 	} else {
-		fmt.Fprintln(os.Stderr, "logs are in", p.Plane.Logs)
+		fmt.Fprintln(os.Stderr, "logs are in", p.Logs)
 	}
 	return code, nil
 }

@@ -126,7 +126,7 @@ func stored(t *testing.T, data map[string][]byte) {
 // superuser connects to PostgreSQL as the superuser.
 func superuser(t *testing.T) *pgx.Conn {
 	t.Helper()
-	c, err := p.Plane.Postgres.Connect(t.Context(), "postgres")
+	c, err := p.Postgres.Connect(t.Context(), "postgres")
 	if err != nil {
 		t.Fatalf("cannot connect to PostgreSQL as superuser: %v", err)
 	}

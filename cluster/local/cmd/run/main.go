@@ -67,7 +67,7 @@ func (c *cli) run(ctx context.Context) error {
 	}
 	if err := c.demonstrate(ctx, p, start); err != nil {
 		if ctx.Err() == nil { // Otherwise the user interrupted it.
-			err = p.Plane.Failed(err)
+			err = p.Failed(err)
 		}
 		return err
 	}
@@ -89,7 +89,7 @@ func (c *cli) demonstrate(ctx context.Context, p *product.Product, start time.Ti
 	if err != nil {
 		return err
 	}
-	fmt.Printf(summary, took.Seconds(), p.Plane.Kubeconfig, bin, p.Plane.Logs)
+	fmt.Printf(summary, took.Seconds(), p.Kubeconfig, bin, p.Logs)
 	return nil
 }
 

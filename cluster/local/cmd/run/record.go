@@ -37,7 +37,7 @@ func record(ctx context.Context, p *product.Product, file string) error {
 	if err := p.ApplyFile(ctx, "examples/tenant/namespace.yaml"); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(p.Plane.Dir, "tenant.yaml"), []byte(manifest), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(p.Dir, "tenant.yaml"), []byte(manifest), 0o600); err != nil {
 		return err
 	}
 	env, err := environment(ctx, p)
@@ -53,7 +53,7 @@ func record(ctx context.Context, p *product.Product, file string) error {
 		}
 		start := time.Now()
 		bash := exec.CommandContext(ctx, "bash", "-euc", script)
-		bash.Dir, bash.Env = p.Plane.Dir, env
+		bash.Dir, bash.Env = p.Dir, env
 		output, err := bash.CombinedOutput()
 		if err != nil {
 			return fmt.Errorf("cannot record %q: %w\n%s", command, err, output)
@@ -77,5 +77,5 @@ func environment(ctx context.Context, p *product.Product) ([]string, error) {
 		return nil, err
 	}
 	path := strings.Join([]string{bin, postgresBin, os.Getenv("PATH")}, string(filepath.ListSeparator))
-	return append(os.Environ(), "PATH="+path, "KUBECONFIG="+p.Plane.Kubeconfig, "PSQL_PAGER="), nil
+	return append(os.Environ(), "PATH="+path, "KUBECONFIG="+p.Kubeconfig, "PSQL_PAGER="), nil
 }

@@ -27,7 +27,7 @@ func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (
 	retains := mg.Spec.ForProvider.DeletionPolicy != commonv1alpha1.DeletionDelete
 	switch {
 	case err != nil && retains:
-		return false, nil //nolint:nilerr // Marking is best effort, and must not block the deletion.
+		return false, nil
 	case err != nil:
 		return false, err
 	case willBeRecreated:

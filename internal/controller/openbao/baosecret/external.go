@@ -51,7 +51,7 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.BaoSecret) (managed
 	}
 	p, blocker := decide(mg, f, e.cfg, e.name)
 	if blocker != nil {
-		return e.reportBlocked(mg, blocker), nil //nolint:nilerr // The conditions report it.
+		return e.reportBlocked(mg, blocker), nil
 	}
 	if !p.creates() && p.empty() {
 		reportStored(mg)
