@@ -10,7 +10,7 @@ import (
 
 // This file verifies that a mount path has the expected secrets engine or auth method. Otherwise a
 // wrong path would look like a missing KV secret or role. A probePath is an API path below the
-// mount: checkMount requests it to find out whether anything is mounted.
+// mount: lookUpMount requests it to find out whether anything is mounted.
 
 // authPrefix is the prefix of the paths of auth methods.
 const authPrefix = "auth/"
@@ -56,35 +56,44 @@ func (c *Client) requireMount(ctx context.Context, e engine, probePath string) e
 	return c.checkMount(ctx, e, probePath)
 }
 
-// checkMount reads the type of the mount. Every token with capabilities below the mount can do that.
+// checkMount calls lookUpMount, and records the result for requireMount.
 func (c *Client) checkMount(ctx context.Context, e engine, probePath string) error {
-	r := request{operation: "look up mount", method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
+	if err := c.lookUpMount(ctx, e, probePath); err != nil {
+		c.verifiedMounts.Delete(e)
+		return err
+	}
+	c.verifiedMounts.Store(e, true)
+	return nil
+}
+
+// lookUpMount returns an error unless the engine is mounted at its path. It uses an endpoint that
+// is open to every token with a capability below the mount.
+func (c *Client) lookUpMount(ctx context.Context, e engine, probePath string) error {
+	lookup := request{operation: "look up mount", method: http.MethodGet, path: "sys/internal/ui/mounts/" + e.path, capability: "any capability"}
 	var mount struct {
 		Type    string            `json:"type"`
 		Path    string            `json:"path"`
 		Options map[string]string `json:"options"`
 	}
-	err := c.do(ctx, r, &mount)
+	err := c.do(ctx, lookup, &mount)
 	if IsPermissionDenied(err) {
-		// The server also denies this if the mount does not exist. A request below the mount tells
-		// the difference.
-		probeErr := c.do(ctx, request{operation: "look up mount", method: http.MethodGet, path: probePath}, nil)
-		if IsMountNotFound(probeErr) {
-			err = probeErr
+		// The server also denies the lookup if nothing is mounted. The probe detects that case.
+		probe := request{operation: "look up mount", method: http.MethodGet, path: probePath}
+		if probeErr := c.do(ctx, probe, nil); IsMountNotFound(probeErr) {
+			return probeErr
 		}
 	}
 	if err != nil {
-		c.verifiedMounts.Delete(e)
-		if failed, ok := errors.AsType[*Error](err); ok && failed.APIPath == r.path {
-			failed.APIPath = e.path + "/" // The error must name the path that a policy has to grant.
+		// The message of a denied request tells the user to grant a capability on APIPath. For the
+		// lookup, that must be the mount. err can also come from a login: then it keeps its path.
+		if apiErr, ok := errors.AsType[*Error](err); ok && apiErr.APIPath == lookup.path {
+			apiErr.APIPath = e.path + "/"
 		}
 		return err
 	}
 	versionMatches := e.version == "" || mount.Options["version"] == e.version
-	if mount.Type != e.kind || !versionMatches || !e.hasPath(mount.Path) {
-		c.verifiedMounts.Delete(e)
-		return r.error(ReasonMountNotFound, e.notMountedMessage())
+	if mount.Type == e.kind && versionMatches && e.hasPath(mount.Path) {
+		return nil
 	}
-	c.verifiedMounts.Store(e, true)
-	return nil
+	return lookup.error(ReasonMountNotFound, e.notMountedMessage())
 }

@@ -11,9 +11,12 @@ import (
 // A static token, which is Auth.Token, is renewed too, but no login can replace it.
 
 const (
-	// retryDelay is the time between two attempts to log in or to renew a token.
-	retryDelay = 10 * time.Second
-	// replaceDelay is the minimum time between two logins that denied requests cause.
+	// refreshRetryDelay is the time until a failed refresh is repeated, while the token is valid.
+	refreshRetryDelay = 10 * time.Second
+	// loginErrCacheTime is how long the error of a refused login is returned without a new attempt.
+	loginErrCacheTime = 10 * time.Second
+	// replaceDelay is the minimum time between two logins that denied requests cause, if the first
+	// one did not help.
 	replaceDelay = time.Minute
 )
 
@@ -27,12 +30,12 @@ type session struct {
 	// expires and renewAt are zero if the token does not expire.
 	expires, renewAt time.Time
 
-	// loginErr is the error of the last login. It is returned until retryAt, so that the users of a
-	// client do not repeat the login together.
-	loginErr error
-	retryAt  time.Time
-	// replaceAt is the earliest time of the next login because of a denied request.
-	replaceAt time.Time
+	// login caches the error of a refused login, so that the users of a client do not all repeat it.
+	loginErr            error
+	loginErrCachedUntil time.Time
+
+	// replaceNotBefore is the earliest time at which replaceToken replaces an unexpired token again.
+	replaceNotBefore time.Time
 }
 
 func (s *session) acquire(ctx context.Context) error {
@@ -46,8 +49,8 @@ func (s *session) acquire(ctx context.Context) error {
 
 func (s *session) release() { <-s.lock }
 
-// extend sets the times of a token that was issued or renewed now.
-func (s *session) extend(ttl time.Duration) {
+// setExpiry sets the times of a token that was issued or renewed now. A TTL of 0 means no expiry.
+func (s *session) setExpiry(ttl time.Duration) {
 	s.expires, s.renewAt = time.Time{}, time.Time{}
 	if ttl > 0 {
 		s.expires, s.renewAt = time.Now().Add(ttl), time.Now().Add(ttl/3*2)
@@ -62,13 +65,14 @@ func (c *Client) ensureToken(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer s.release()
-	if s.token != "" && (s.renewAt.IsZero() || time.Now().Before(s.renewAt)) {
+	renewalDue := !s.renewAt.IsZero() && !time.Now().Before(s.renewAt)
+	if s.token != "" && !renewalDue {
 		return s.token, nil
 	}
 	err := c.refresh(ctx)
 	if err != nil && time.Now().Before(s.expires) {
 		// The current token is still valid: use it, and retry later.
-		s.renewAt = time.Now().Add(retryDelay)
+		s.renewAt = time.Now().Add(refreshRetryDelay)
 		return s.token, nil
 	}
 	return s.token, err
@@ -84,7 +88,7 @@ func (c *Client) refresh(ctx context.Context) error {
 		a, err := c.authenticate(ctx, request{operation: "renew token", path: "auth/token/renew-self"}, s.token)
 		// Near its maximum TTL, the server renews a token only for a short time. A login is better then.
 		if err == nil && a.ttl() >= s.loginTTL/2 {
-			s.extend(a.ttl())
+			s.setExpiry(a.ttl())
 			return nil
 		}
 	}
@@ -95,23 +99,28 @@ func (c *Client) refresh(ctx context.Context) error {
 func (c *Client) renewStaticToken(ctx context.Context) error {
 	s := &c.session
 	a, err := c.authenticate(ctx, request{operation: "renew token", path: "auth/token/renew-self"}, c.auth.Token)
-	// If the server has renewed this token before, a refusal can be temporary, for example while the
-	// OpenBao namespace is locked. So it means "not renewable" only after that renewal has expired.
-	earlierRenewalValid := time.Now().Before(s.expires)
-	refused := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected
-	notRenewable := refused && !earlierRenewalValid
-	if err != nil && !notRenewable {
+	if err == nil {
+		s.token = c.auth.Token
+		s.setExpiry(a.ttl())
+		return nil
+	}
+	if time.Now().Before(s.expires) {
+		// An earlier renewal is still valid, so ensureToken keeps the token and retries later. Even a
+		// refusal can be temporary, for example while the OpenBao namespace is locked.
 		return err
 	}
-	s.token = c.auth.Token
-	s.extend(a.ttl()) // The TTL is 0 after a refusal.
-	return nil
+	if notRenewable := IsPermissionDenied(err) || ReasonOf(err) == ReasonRejected; notRenewable {
+		s.token = c.auth.Token
+		s.setExpiry(0)
+		return nil
+	}
+	return err
 }
 
-// login replaces the token.
+// login gets a new token from the auth method, and stores it in the session.
 func (c *Client) login(ctx context.Context) error {
 	s := &c.session
-	if time.Now().Before(s.retryAt) {
+	if time.Now().Before(s.loginErrCachedUntil) {
 		return s.loginErr
 	}
 	body, err := c.auth.Login(ctx)
@@ -121,7 +130,7 @@ func (c *Client) login(ctx context.Context) error {
 	r := request{operation: opLogin, path: "auth/" + c.auth.Mount + "/login", body: body}
 	a, err := c.authenticate(ctx, r, "")
 	if IsPermissionDenied(err) || IsMountNotFound(err) {
-		s.loginErr, s.retryAt = err, time.Now().Add(retryDelay)
+		s.loginErr, s.loginErrCachedUntil = err, time.Now().Add(loginErrCacheTime)
 	}
 	if err != nil {
 		return err
@@ -130,7 +139,7 @@ func (c *Client) login(ctx context.Context) error {
 		return r.error(ReasonUnreachable, "the response has no token")
 	}
 	s.token, s.loginTTL = a.Auth.Token, a.ttl()
-	s.extend(s.loginTTL)
+	s.setExpiry(s.loginTTL)
 	return nil
 }
 
@@ -154,10 +163,14 @@ func (c *Client) authenticate(ctx context.Context, r request, token string) (a a
 // repeated. It also reports whether it logged in.
 //
 // The server does not say whether the token was revoked, its role has new policies, or the policies
-// do not allow the request. So the client logs in again, but not for each of many denied requests.
+// do not allow the request. So the client logs in again. replaceDelay limits these logins, because
+// they do not help in the last case.
 func (c *Client) replaceToken(ctx context.Context, deniedToken string) (token string, loggedIn bool) {
 	s := &c.session
-	if isStatic := c.auth.Token != ""; isStatic || s.acquire(ctx) != nil {
+	if c.auth.Token != "" {
+		return "", false // No login can replace a static token.
+	}
+	if err := s.acquire(ctx); err != nil {
 		return "", false
 	}
 	defer s.release()
@@ -165,20 +178,22 @@ func (c *Client) replaceToken(ctx context.Context, deniedToken string) (token st
 		return s.token, false // Another caller has already replaced the token.
 	}
 	expired := !s.expires.IsZero() && time.Now().After(s.expires)
-	tooSoon := time.Now().Before(s.replaceAt) && !expired
-	if tooSoon || c.login(ctx) != nil {
+	if replacedRecently := time.Now().Before(s.replaceNotBefore); replacedRecently && !expired {
 		return "", false
 	}
-	s.replaceAt = time.Now().Add(replaceDelay)
+	if err := c.login(ctx); err != nil {
+		return "", false
+	}
+	s.replaceNotBefore = time.Now().Add(replaceDelay)
 	c.revoke(ctx, deniedToken)
 	return s.token, true
 }
 
-// resetReplaceDelay allows the next login at once, after a new token has fixed a denied request.
-// The previous token was invalid, for example because of its use limit, and that can happen again.
+// resetReplaceDelay lets replaceToken log in again without a delay. It is called when a new token
+// has fixed a denied request. The new token can become invalid soon too, for example by a use limit.
 func (c *Client) resetReplaceDelay(ctx context.Context) {
 	if c.session.acquire(ctx) == nil {
-		c.session.replaceAt = time.Time{}
+		c.session.replaceNotBefore = time.Time{}
 		c.session.release()
 	}
 }

@@ -96,7 +96,8 @@ func Composite(ctx context.Context, live client.Reader, o client.Object, gvk sch
 	if !canBeComposite(ref) {
 		return nil, NotComposedError{fmt.Errorf("the controlling %s %q is not a composite: remove the owner reference", ref.Kind, ref.Name)}
 	}
-	// Check the metadata first, so that a forged reference cannot make the provider read an object.
+	// Check the metadata first, so that a forged reference cannot make the provider read the
+	// content of an object.
 	found, err := compositeMetadata(ctx, live, o.GetNamespace(), ref)
 	if err != nil {
 		return nil, err

@@ -16,6 +16,9 @@ import (
 //
 //	role:   token_policies = [..., "terdut-owner:..."], a policy that does not exist
 //	policy: path "terdut-owner:..." { capabilities = ["deny"] }, as the first line
+//
+// A mark names the owner, usually a composite, and the holder: the managed resource that acts for
+// the owner. "Object" means the policy or role in OpenBao.
 
 const markPrefix = "terdut-owner:"
 
@@ -26,8 +29,8 @@ const (
 	ruleEnd   = `" { capabilities = ["deny"] }`
 )
 
-// formatMark returns a mark as a name. It is in lower case like all its parts, so it does not change
-// when OpenBao converts token policies to lower case.
+// formatMark returns a mark as text. All its parts are in lower case, so it does not change when
+// OpenBao converts token policies to lower case.
 func formatMark(m *ownership.Mark) string {
 	return markPrefix + strings.Join([]string{m.ControlPlane, m.UID, m.Holder, m.Namespace, m.Name}, "/")
 }
@@ -42,12 +45,14 @@ func parseMark(s string) *ownership.Mark {
 	return &ownership.Mark{ControlPlane: parts[0], UID: parts[1], Holder: parts[2], Namespace: parts[3], Name: parts[4]}
 }
 
+// addMark adds a mark to the settings of a role or policy.
 func addMark(object openbao.Object, s openbao.Settings, m *ownership.Mark) error {
 	if object.Kind != openbao.KindPolicy {
-		removeMark(object.Kind, s)
+		removeRoleMarks(s) // The role must have exactly one mark.
 		s["token_policies"] = append(s.List("token_policies"), formatMark(m))
 		return nil
 	}
+	// If a policy had the name of a mark, every role with that mark would grant it.
 	if strings.HasPrefix(object.Name, markPrefix) {
 		return &openbao.Error{Reason: openbao.ReasonRejected, Operation: "write a policy whose name begins with " + markPrefix}
 	}
@@ -55,30 +60,39 @@ func addMark(object openbao.Object, s openbao.Settings, m *ownership.Mark) error
 	return nil
 }
 
-// removeMark removes the marks from the settings of an object, and returns its mark or nil. A role
-// with several marks has no owner.
+// removeMark removes the mark from the settings of a role or policy, and returns it or nil.
 func removeMark(kind openbao.Kind, s openbao.Settings) *ownership.Mark {
 	if kind == openbao.KindPolicy {
-		rule, rest, _ := strings.Cut(s.Text("policy"), "\n")
-		m := parseMark(strings.TrimSuffix(strings.TrimPrefix(rule, ruleStart), ruleEnd))
-		if m == nil || rule != ruleStart+formatMark(m)+ruleEnd {
-			return nil
-		}
-		s["policy"] = rest
-		return m
+		return removePolicyMark(s)
 	}
-	var marks []*ownership.Mark
-	s["token_policies"] = slices.DeleteFunc(s.List("token_policies"), func(policy string) bool {
-		m := parseMark(policy)
-		if m != nil {
-			marks = append(marks, m)
-		}
-		return m != nil
-	})
+	marks := removeRoleMarks(s)
 	if len(marks) != 1 {
-		return nil
+		return nil // A role with several marks has no owner, like a role without a mark.
 	}
 	return marks[0]
+}
+
+func removePolicyMark(s openbao.Settings) *ownership.Mark {
+	firstLine, userText, _ := strings.Cut(s.Text("policy"), "\n")
+	afterStart, hasStart := strings.CutPrefix(firstLine, ruleStart)
+	markText, hasEnd := strings.CutSuffix(afterStart, ruleEnd)
+	m := parseMark(markText)
+	if !hasStart || !hasEnd || m == nil {
+		return nil
+	}
+	s["policy"] = userText
+	return m
+}
+
+func removeRoleMarks(s openbao.Settings) (removed []*ownership.Mark) {
+	policies := s.List("token_policies")
+	for _, policy := range policies {
+		if m := parseMark(policy); m != nil {
+			removed = append(removed, m)
+		}
+	}
+	s["token_policies"] = slices.DeleteFunc(policies, func(policy string) bool { return parseMark(policy) != nil })
+	return removed
 }
 
 // ownedAPI adds ownership to the API: it writes objects with a mark, reads them without it, and
@@ -93,43 +107,60 @@ type ownedAPI struct {
 	// mark is the mark that this managed resource writes.
 	mark      ownership.Mark
 	adoptions []v1alpha1.Adoption
-	// deleting and observing are true if the managed resource was deleted, or only observes.
-	deleting, observing bool
+	// deleting is true if the managed resource is being deleted.
+	deleting bool
+	// observing is true if the management policies only allow Observe.
+	observing bool
 
-	// Results that upjet cannot pass on, for the external client that calls upjet. lastErr is the
-	// error of the last call: Terraform diagnostics contain only its text. markOutdated is true if
-	// the last object that was read needs a new mark: upjet does not see marks.
-	lastErr      error
+	// The external client calls this API through upjet, which drops the following two results. So the
+	// external client reads them here after the call.
+
+	// lastErr is the error of the last call. upjet returns only its text.
+	lastErr error
+	// markOutdated is true if the object that was read last needs a new mark. upjet never sees marks.
 	markOutdated bool
 }
 
-// recordError sets lastErr and returns err. nil and NotFound clear lastErr: neither fails in Terraform.
+// recordError stores err in lastErr, and returns err. It stores nil for NotFound, because Terraform
+// does not treat a missing object as a failure.
 func (o *ownedAPI) recordError(err error) error {
-	o.lastErr = err
 	if openbao.IsNotFound(err) {
 		o.lastErr = nil
+	} else {
+		o.lastErr = err
 	}
 	return err
 }
 
-// ReadObject implements terraform.API. It also checks ownership, for WriteObject and DeleteObject too.
+// ReadObject implements terraform.API.
 func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openbao.Settings, error) {
+	s, err := o.readAndCheckMark(ctx, object)
+	return s, o.recordError(err)
+}
+
+// readAndCheckMark returns the settings of an object without its mark, and sets markOutdated. It
+// fails if the mark does not allow this managed resource to delete or change the object.
+func (o *ownedAPI) readAndCheckMark(ctx context.Context, object openbao.Object) (openbao.Settings, error) {
 	s, err := o.API.ReadObject(ctx, object)
 	if err != nil {
-		return nil, o.recordError(err)
+		return nil, err
 	}
 	recorded := removeMark(object.Kind, s)
-	switch {
-	case o.deleting && !o.mark.SameHolder(recorded):
-		// Another managed resource wrote the object. Report it as missing, so that it is not deleted.
-		return s, o.recordError(&openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"})
-	case o.deleting, o.observing: // Nothing will be written, so the owner does not matter.
-		return s, o.recordError(nil)
-	case !o.mark.CanChange(recorded, object.Path(), o.adoptions):
-		return s, o.recordError(o.mark.Conflict(recorded, object.Path(), "external name"))
+	if o.deleting {
+		if o.mark.SameHolder(recorded) {
+			return s, nil
+		}
+		// The object lacks this managed resource's mark. Report it as missing, so that it is not deleted.
+		return s, &openbao.Error{Reason: openbao.ReasonNotFound, Operation: "find an object of this managed resource"}
+	}
+	if o.observing {
+		return s, nil // Observing needs no ownership.
+	}
+	if !o.mark.CanChange(recorded, object.Path(), o.adoptions) {
+		return s, o.mark.Conflict(recorded, object.Path(), "external name")
 	}
 	o.markOutdated = recorded == nil || *recorded != o.mark
-	return s, o.recordError(nil)
+	return s, nil
 }
 
 // WriteObject implements terraform.API. It adds the mark to the settings.
@@ -137,21 +168,22 @@ func (o *ownedAPI) WriteObject(ctx context.Context, object openbao.Object, s ope
 	if err := addMark(object, s, &o.mark); err != nil {
 		return o.recordError(err)
 	}
-	// The read fails if another owner has taken the object since Observe.
-	if _, err := o.ReadObject(ctx, object); err != nil && !openbao.IsNotFound(err) {
-		return err
+	// Another owner may have taken the object since Observe. A missing object is created.
+	if _, err := o.readAndCheckMark(ctx, object); err != nil && !openbao.IsNotFound(err) {
+		return o.recordError(err)
 	}
 	return o.recordError(o.API.WriteObject(ctx, object, s))
 }
 
-// DeleteObject implements terraform.API. If an auth method is not mounted, its roles do not exist.
+// DeleteObject implements terraform.API. It checks the mark first.
 func (o *ownedAPI) DeleteObject(ctx context.Context, object openbao.Object) error {
-	_, err := o.ReadObject(ctx, object)
+	_, err := o.readAndCheckMark(ctx, object)
 	if err == nil {
 		err = o.API.DeleteObject(ctx, object)
 	}
-	if openbao.IsNotFound(err) || openbao.IsMountNotFound(err) {
-		err = nil
+	// If an auth method is not mounted, its roles do not exist.
+	if nothingToDelete := openbao.IsNotFound(err) || openbao.IsMountNotFound(err); nothingToDelete {
+		return o.recordError(nil)
 	}
 	return o.recordError(err)
 }

@@ -19,7 +19,7 @@ func (e *external) act(ctx context.Context, owner *ownership.Mark, p *plan) (kvS
 			return kvSecret{}, err
 		}
 		if err := retryStale(func() error { return e.verifyMark(ctx, owner, p) }); err != nil {
-			e.cancelRotation(ctx, owner, p, err)
+			e.cancelRotationOnCASMismatch(ctx, owner, p, err)
 			return kvSecret{}, err
 		}
 	}
@@ -27,7 +27,7 @@ func (e *external) act(ctx context.Context, owner *ownership.Mark, p *plan) (kvS
 		return e.read(ctx, p.readVersion)
 	}
 	if _, err := e.client.WriteData(ctx, e.mount, e.path, p.data, p.readVersion); err != nil {
-		e.cancelRotation(ctx, owner, p, err)
+		e.cancelRotationOnCASMismatch(ctx, owner, p, err)
 		return kvSecret{}, err
 	}
 	secret, err := e.read(ctx, p.readVersion+1)
@@ -44,7 +44,8 @@ func (e *external) verifyMark(ctx context.Context, owner *ownership.Mark, p *pla
 	if err != nil && !openbao.IsNotFound(err) {
 		return err
 	}
-	// A standby node may not show the write yet. Servers without metadata versions report 0.
+	// A standby node may not show the write yet. The write increments the MetadataVersion that it
+	// was based on, except on servers without metadata versions, which always report 0.
 	predatesWrite := m == nil || (m.MetadataVersion != 0 && m.MetadataVersion <= p.metadata.MetadataVersion)
 	if predatesWrite {
 		return errStale
@@ -74,16 +75,23 @@ func (e *external) changeTags(ctx context.Context, owner *ownership.Mark, m *ope
 	return nil
 }
 
-// cancelRotation removes tagRotating after another client has written a version first. With the tag,
-// the next reconcile could mistake that version for the result of the rotation. A tag that an
-// earlier plan wrote remains, because the unexpected version may be from that plan.
-func (e *external) cancelRotation(ctx context.Context, owner *ownership.Mark, p *plan, cause error) {
-	thisPlanWroteTag := p.startedRotation != "" && p.metadata != nil
-	if !thisPlanWroteTag || ReasonOf(cause) != v1alpha1.ReasonCASMismatch {
+// cancelRotationOnCASMismatch removes tagRotating if the plan failed because another client wrote a
+// version first. The tag announces that version number, so the next reconcile could mistake the other
+// client's version for the result of the rotation.
+//
+// The removal is best effort, because rotationWritten also compares the values. That comparison is
+// wrong only if the other client replaced all generated values, or if a compared version is deleted.
+func (e *external) cancelRotationOnCASMismatch(ctx context.Context, owner *ownership.Mark, p *plan, planErr error) {
+	if p.startedRotation == "" || ReasonOf(planErr) != v1alpha1.ReasonCASMismatch {
 		return
 	}
-	// Best effort: the next reconcile compares the values.
-	if m, err := e.client.ReadMetadata(ctx, e.mount, e.path); err == nil && m.CustomMetadata[tagRotating] == p.startedRotation {
+	if p.metadata == nil {
+		// This plan wrote no tags, so an earlier plan wrote tagRotating. The unexpected version may be
+		// the result of that plan, so the tag must stay.
+		return
+	}
+	m, err := e.client.ReadMetadata(ctx, e.mount, e.path)
+	if err == nil && m.CustomMetadata[tagRotating] == p.startedRotation {
 		_ = e.changeTags(ctx, owner, m, map[string]string{tagRotating: ""})
 	}
 }

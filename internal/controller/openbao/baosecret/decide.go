@@ -8,6 +8,7 @@ import (
 	"github.com/ryuvia/provider-terdut/apis/openbao/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/openbao"
 	"github.com/ryuvia/provider-terdut/internal/connect"
+	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
 // Tags are entries of a KV secret's custom metadata. The provider writes these, and the tags that name
@@ -16,8 +17,8 @@ const (
 	// tagRotating is the rotation that was started, and tagRotated the last one that was completed.
 	tagRotating = "terdut-rotating"
 	tagRotated  = "terdut-rotated"
-	// tagGenerated has hashes of the keys with generated values. If such a key is missing, it was
-	// removed.
+	// tagGenerated lists the keys with generated values, as hashes. It distinguishes a key that was
+	// removed from the data from a key that is new in the spec.
 	tagGenerated = "terdut-generated"
 )
 
@@ -28,9 +29,9 @@ const (
 //  2. data: the new version.
 //  3. tagsAfterData: tagGenerated lists the generated keys. tagRotated replaces tagRotating.
 type plan struct {
-	metadata      *openbao.MetadataWrite
-	data          map[string]json.RawMessage
-	tagsAfterData map[string]string // Only set together with data.
+	metadata      *openbao.MetadataWrite     // nil if the metadata is up to date.
+	data          map[string]json.RawMessage // nil if the data is up to date.
+	tagsAfterData map[string]string          // Only set together with data.
 	// readVersion is the version that data replaces, for check-and-set. It is 0 if there is none.
 	readVersion int
 	// startedRotation is the value of tagRotating, if the plan rotates values.
@@ -59,50 +60,69 @@ func decide(mg *v1alpha1.BaoSecret, f *facts, cfg *connect.OpenBaoConfig, name s
 		return nil, connect.WithReason(f.sourceError, v1alpha1.ReasonSourceNotReady)
 	}
 
-	rot := planRotation(params, secret, f.owner, f.rotationWritten)
+	rotPlan := planRotation(params, secret, f.owner, f.rotationWritten)
 	data, dataChanged, err := desired(values{
-		items: params.Data, current: secret.data, sources: f.sources, generatedHashes: recordedHashes(secret), rotate: rot.due, recreate: recreate,
+		items: params.Data, current: secret.data, sources: f.sources, generatedHashes: recordedHashes(secret), rotate: rotPlan.due, recreate: recreate,
 	})
 	if err != nil {
 		return nil, connect.WithReason(err, connect.ReasonOf(err, v1alpha1.ReasonTemplateFailed))
 	}
-	return planWrites(params, f, rot, data, dataChanged), nil
+	if dataChanged {
+		return planNewVersion(params, f, rotPlan, data), nil
+	}
+	return planMetadataOnly(params, f, rotPlan, data), nil
 }
 
 // canRecreate reports whether an administrator allows new values in place of lost data. That needs an
-// entry with recreate in spec.adoptions of the provider config. Each entry names a previous owner.
+// entry with recreate in spec.adoptions of the provider config. The entry's "from" must be the owner in
+// the mark, or "Unregistered" if there is no mark, as after the deletion of the KV secret.
 func canRecreate(f *facts, name string, adoptions []v1alpha1.Adoption) bool {
-	fromRecordedOwner := f.owner.Adoption(recordedMark(f.kvSecret.metadata), name, adoptions)
-	if fromRecordedOwner != nil && fromRecordedOwner.Recreate {
+	allowedFrom := func(previous *ownership.Mark) bool {
+		entry := f.owner.Adoption(previous, name, adoptions)
+		return entry != nil && entry.Recreate
+	}
+	if allowedFrom(recordedMark(f.kvSecret.metadata)) {
 		return true
 	}
-	// The entry for a deleted KV secret names no previous owner. An interrupted reconcile may have
-	// written the owner's tags since, so that entry stays valid until the first version exists.
-	fromNoOwner := f.owner.Adoption(nil, name, adoptions)
-	return fromNoOwner != nil && fromNoOwner.Recreate && f.kvSecret.version() == 0
+	// Recreating a deleted KV secret writes the mark first, and version 1 second. To continue after an
+	// interruption between the two, the entry from "Unregistered" stays valid until a version exists.
+	var noMark *ownership.Mark
+	return f.kvSecret.version() == 0 && allowedFrom(noMark)
 }
 
-// planWrites returns the plan that stores the data and all tags.
-func planWrites(params v1alpha1.BaoSecretParameters, f *facts, rot rotationPlan, data map[string]json.RawMessage, dataChanged bool) *plan {
-	metadata, version := f.kvSecret.metadata, f.kvSecret.version()
-	ownerTags := markTags(f.owner)
-	ownerTags[openbao.TagRetained] = "" // The KV secret has an owner, so it is not retained any more.
-	dataTags := map[string]string{tagGenerated: generatedTag(params.Data, data)}
-	if dataChanged {
-		return &plan{
-			metadata: metadataWrite(metadata, mergeTags(ownerTags, rot.tagsBeforeData), params.MaxVersions),
-			data:     data, tagsAfterData: mergeTags(dataTags, rot.tagsAfterData),
-			readVersion: version, startedRotation: rot.tagsBeforeData[tagRotating],
-		}
+// planNewVersion returns the plan that writes changed data, with tags before and after it.
+func planNewVersion(params v1alpha1.BaoSecretParameters, f *facts, rotPlan rotationPlan, data map[string]json.RawMessage) *plan {
+	tagsBeforeData := mergeTags(ownerTags(f.owner), rotPlan.tagsBeforeData)
+	return &plan{
+		metadata:        metadataWrite(f.kvSecret.metadata, tagsBeforeData, params.MaxVersions),
+		data:            data,
+		tagsAfterData:   mergeTags(dataTags(params.Data, data), rotPlan.tagsAfterData),
+		readVersion:     f.kvSecret.version(),
+		startedRotation: rotPlan.tagsBeforeData[tagRotating],
 	}
+}
 
-	// Without new data, one write sets all tags.
-	rotationTags := mergeTags(rot.tagsBeforeData, rot.tagsAfterData)
-	if rot.due {
-		// The spec has no generated values to replace, so the current version completes the rotation.
-		rotationTags = completionTags(newRotation(params.Rotation, version).String())
+// planMetadataOnly returns the plan for unchanged data. One write sets all tags.
+func planMetadataOnly(params v1alpha1.BaoSecretParameters, f *facts, rotPlan rotationPlan, data map[string]json.RawMessage) *plan {
+	var rotationTags map[string]string
+	if rotPlan.due {
+		// A due rotation changes every generated value. The data is unchanged, so the spec has no such
+		// values. Record the rotation as complete with the current version.
+		rotationTags = completionTags(newRotation(params.Rotation, f.kvSecret.version()).String())
+	} else {
+		rotationTags = mergeTags(rotPlan.tagsBeforeData, rotPlan.tagsAfterData)
 	}
-	return &plan{metadata: metadataWrite(metadata, mergeTags(ownerTags, dataTags, rotationTags), params.MaxVersions), readVersion: version}
+	tags := mergeTags(ownerTags(f.owner), dataTags(params.Data, data), rotationTags)
+	return &plan{metadata: metadataWrite(f.kvSecret.metadata, tags, params.MaxVersions), readVersion: f.kvSecret.version()}
+}
+
+// ownerTags returns the tags of the mark. They also remove TagRetained, which a deleted owner leaves.
+func ownerTags(owner *ownership.Mark) map[string]string {
+	return mergeTags(markTags(owner), map[string]string{openbao.TagRetained: ""})
+}
+
+func dataTags(items []v1alpha1.DataItem, data map[string]json.RawMessage) map[string]string {
+	return map[string]string{tagGenerated: generatedTag(items, data)}
 }
 
 // mergeTags returns a new map with all tags. Later maps override earlier ones.

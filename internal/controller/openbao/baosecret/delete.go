@@ -19,7 +19,8 @@ import (
 )
 
 // observeDeleted reports whether the finalizer must stay, because the KV secret is still to be deleted.
-// If the deletion policy retains the KV secret, it marks it as retained instead.
+// If the deletion policy retains the KV secret, it calls retainUnlessEmpty, unless the object will be
+// recreated.
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.BaoSecret) (mustDelete bool, err error) {
 	// If the composite still exists, Crossplane creates the object again, and the new object adopts
 	// the KV secret.

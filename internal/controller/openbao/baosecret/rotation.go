@@ -12,9 +12,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/openbao/ownership"
 )
 
-// A rotation is a request for new values, and the version that has them. The custom metadata stores
-// it as JSON: in tagRotating before the version is written, and in tagRotated afterwards. If
-// tagRotating exists, the rotation was interrupted.
+// A rotation is a request for new generated values, and the version of the KV secret that has them.
+// Two tags, which are entries of the custom metadata, store a rotation as JSON. tagRotating has the
+// rotation that was started but not completed, and tagRotated has the last completed one.
 type rotation struct {
 	Trigger       string       `json:"trigger"`
 	ScheduledTime *metav1.Time `json:"scheduledTime,omitempty"`
@@ -50,33 +50,44 @@ func requestsNothing(r *v1alpha1.Rotation) bool {
 	return r.Trigger == "" && r.ScheduledTime == nil && r.LeakedAt == nil
 }
 
-// A rotationPlan has the changes of the tags, which are entries of the custom metadata. An empty
-// value removes a tag.
+// A rotationPlan says whether to rotate, and how the tags change. An empty value removes a tag.
 type rotationPlan struct {
 	// due is true if the generated values must be replaced now.
-	due                           bool
+	due bool
+	// The tags are written before and after the new version. If the data does not change, one write
+	// sets all tags.
 	tagsBeforeData, tagsAfterData map[string]string
 }
 
-// planRotation decides whether a rotation is due. It is due only if no earlier case satisfies the
-// request. alreadyWritten is true if an interrupted rotation has written the new values.
+// planRotation decides how to satisfy the request in the spec. The request needs no new values if it
+// is already fulfilled, the KV secret is new or being adopted, or an interrupted rotation has written
+// them (alreadyWritten). Otherwise a rotation is due.
 func planRotation(p v1alpha1.BaoSecretParameters, secret kvSecret, owner *ownership.Mark, alreadyWritten bool) rotationPlan {
 	request := p.Rotation
 	if request == nil || requestsNothing(request) {
 		return rotationPlan{}
 	}
 	last, hasLast := rotationOf(secret.metadata, tagRotated)
+	if hasLast && last.fulfils(request) {
+		// Only remove the tag of an abandoned rotation, if any.
+		return rotationPlan{tagsBeforeData: map[string]string{tagRotating: ""}}
+	}
+	if secret.version() == 0 {
+		// Version 1 gets new values anyway. Record that first. Otherwise, after an interruption, the
+		// next reconcile would find version 1 and an open request, and rotate.
+		return rotationPlan{tagsBeforeData: completionTags(newRotation(request, 1).String())}
+	}
 	adopting := ownerChanged(recordedMark(secret.metadata), owner)
 	newLeak := commonv1alpha1.Later(request.LeakedAt, last.LeakedAt)
-	switch {
-	case hasLast && last.fulfils(request): // Only remove the tag of an abandoned rotation, if any.
-		return rotationPlan{tagsBeforeData: map[string]string{tagRotating: ""}}
-	case secret.version() == 0: // Version 1, which is written next, has new values anyway.
-		return rotationPlan{tagsBeforeData: completionTags(newRotation(request, 1).String())}
-	case adopting && !newLeak: // A new owner keeps the values that it adopts, unless they have leaked.
+	if adopting && !newLeak {
+		// A new owner keeps the values that it adopts, unless they have leaked. Record that in the first
+		// write, which also names the new owner: after it, a reconcile cannot detect the adoption.
 		return rotationPlan{tagsBeforeData: completionTags(newRotation(request, secret.version()).String())}
-	case alreadyWritten:
-		return rotationPlan{tagsAfterData: completionTags(secret.metadata.CustomMetadata[tagRotating])}
+	}
+	if alreadyWritten {
+		// Only the last step of the interrupted rotation is missing.
+		interrupted := secret.metadata.CustomMetadata[tagRotating]
+		return rotationPlan{tagsAfterData: completionTags(interrupted)}
 	}
 	next := newRotation(request, secret.version()+1).String()
 	return rotationPlan{due: true, tagsBeforeData: map[string]string{tagRotating: next}, tagsAfterData: completionTags(next)}
@@ -88,8 +99,9 @@ func completionTags(rotation string) map[string]string {
 }
 
 // rotationWritten reports whether an interrupted rotation has written its version. Another client
-// could have written that version, so all generated values must differ from the previous version.
-// If either version is gone, it returns true, because a second rotation is worse than a missing one.
+// could have written a version with that number. So the version counts only if all its generated values
+// differ from the previous version. If one of the two versions is deleted, rotationWritten cannot
+// compare them and returns true, because a second rotation is worse than a missing one.
 func (e *external) rotationWritten(ctx context.Context, p v1alpha1.BaoSecretParameters, secret kvSecret) (bool, error) {
 	started, ok := rotationOf(secret.metadata, tagRotating)
 	interrupted := ok && p.Rotation != nil && started.fulfils(p.Rotation)
