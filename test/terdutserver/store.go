@@ -13,8 +13,8 @@ import (
 // databaseTimeout limits the time of a transaction.
 const databaseTimeout = 20 * time.Second
 
-// migration creates the only row. The lock with an arbitrary number is for replicas that start
-// together.
+// migration creates the table and its only row. The advisory lock, whose key is arbitrary, makes
+// replicas that start together run it one after the other.
 const migration = `
 	SELECT pg_advisory_xact_lock(74832);
 	CREATE TABLE IF NOT EXISTS terdut_state (singleton boolean PRIMARY KEY DEFAULT true CHECK (singleton), state jsonb NOT NULL);
@@ -32,19 +32,32 @@ type store struct {
 // Values for the argument write of transact.
 const readOnly, readWrite = false, true
 
-// transact calls f with a copy of the state. For a write, it stores the copy if f returns true.
+// transact calls f with a copy of the state. It stores the copy only if write is true and f returns
+// true. Otherwise it discards the changes of f, which is not an error.
 func (s *store) transact(ctx context.Context, write bool, f func(*State) (commit bool)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	state := newState()
 	if s.dsn == "" {
-		err := json.Unmarshal(s.memory, state)
-		if err == nil && f(state) && write {
-			s.memory, err = json.Marshal(state)
-		}
+		return s.transactInMemory(write, f)
+	}
+	return s.transactInDatabase(ctx, write, f)
+}
+
+func (s *store) transactInMemory(write bool, f func(*State) (commit bool)) error {
+	state := newState()
+	if err := json.Unmarshal(s.memory, state); err != nil {
 		return err
 	}
+	commit := f(state)
+	if !write || !commit {
+		return nil
+	}
+	var err error
+	s.memory, err = json.Marshal(state)
+	return err
+}
 
+func (s *store) transactInDatabase(ctx context.Context, write bool, f func(*State) (commit bool)) error {
 	ctx, cancel := context.WithTimeout(ctx, databaseTimeout)
 	defer cancel()
 	if err := s.connect(ctx); err != nil {
@@ -59,10 +72,15 @@ func (s *store) transact(ctx context.Context, write bool, f func(*State) (commit
 		if err := tx.QueryRow(ctx, query).Scan(&document); err != nil {
 			return err
 		}
-		err := json.Unmarshal(document, state)
-		if err == nil && f(state) && write {
-			_, err = tx.Exec(ctx, `UPDATE terdut_state SET state = $1`, state)
+		state := newState()
+		if err := json.Unmarshal(document, state); err != nil {
+			return err
 		}
+		commit := f(state)
+		if !write || !commit {
+			return nil
+		}
+		_, err := tx.Exec(ctx, `UPDATE terdut_state SET state = $1`, state)
 		return err
 	})
 }
@@ -80,9 +98,10 @@ func (s *store) connect(ctx context.Context) error {
 		return err
 	}
 	if _, err = s.conn.Exec(ctx, migration); err != nil {
-		_ = s.conn.Close(ctx) // The next transaction tries again.
+		_ = s.conn.Close(ctx) // Ping then fails, so the next transaction connects and migrates again.
+		return err
 	}
-	return err
+	return nil
 }
 
 func (s *store) close() {

@@ -12,33 +12,34 @@ import (
 // This file checks that one container gets the keys of a contract as environment variables. It checks
 // env first, because env takes precedence. Keys without a variable there must come from envFrom.
 
-// check adds findings if the container does not consume the Secret.
+// check adds findings if the container does not consume the Secret. A rule names a key, r.Name, and
+// the variable for it, r.Variable(). The two differ if the rule has an envName.
+//
+// An envFrom cannot rename a key. If env lacks the variable, the consumption mode decides:
+//
+//   - EnvVars never accepts an envFrom.
+//   - Any, the default, accepts an envFrom if the variable has the name of the key.
+//   - EnvFrom ignores the envName, and expects a variable with the name of the key.
 func (c *container) check(target Target) {
 	envFromAllowed := target.Consumption != contract.ConsumptionEnvVars
+	ignoreEnvName := target.Consumption == contract.ConsumptionEnvFrom
 	var envFromRules []contract.Rule // Rules for keys that only an envFrom can set.
 	for _, r := range target.Rules {
-		variable := c.expectedVariable(r, target.Consumption)
+		renamed := r.Variable() != r.Name
 		switch {
-		case inEnv(c.Container, variable):
-			c.checkVariable(variable, target.Secret, r)
-		case envFromAllowed && variable == r.Name: // An envFrom cannot rename a key.
+		case inEnv(c.Container, r.Variable()):
+			c.checkVariable(r.Variable(), target.Secret, r)
+		case ignoreEnvName && inEnv(c.Container, r.Name):
+			c.checkVariable(r.Name, target.Secret, r)
+		case ignoreEnvName || (envFromAllowed && !renamed):
 			envFromRules = append(envFromRules, r)
 		case r.IsRequired():
-			c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", variable)
+			c.add(contract.ReasonRequiredReferenceMissing, ".env[%s]", r.Variable())
 		}
 	}
 	if envFromAllowed {
 		c.checkEnvFrom(target, envFromRules)
 	}
-}
-
-// expectedVariable returns the variable that must have the key of a rule: the rule's envName, or
-// else the name of the key. ConsumptionEnvFrom ignores an envName that is not in env.
-func (c *container) expectedVariable(r contract.Rule, consumption string) string {
-	if consumption == contract.ConsumptionEnvFrom && !inEnv(c.Container, r.Variable()) {
-		return r.Name
-	}
-	return r.Variable()
 }
 
 func inEnv(c corev1.Container, name string) bool {
@@ -91,10 +92,10 @@ func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 		}
 	}
 	// A later envFrom takes precedence. Its keys are not known here, so it can override any variable
-	// that starts with its prefix.
+	// that starts with its prefix. It cannot set the prefix alone, because a key is never empty.
 	for i := lastUnprefixed + 1; i < len(c.EnvFrom); i++ {
 		prefix := c.EnvFrom[i].Prefix
-		canOverride := func(r contract.Rule) bool { return r.Name != prefix && strings.HasPrefix(r.Name, prefix) }
+		canOverride := func(r contract.Rule) bool { return strings.HasPrefix(r.Name, prefix) && r.Name != prefix }
 		if slices.ContainsFunc(rules, canOverride) {
 			c.add(contract.ReasonAmbiguousEnvPrecedence, ".envFrom[%d]", i)
 		}
@@ -102,6 +103,7 @@ func (c *container) checkEnvFrom(target Target, rules []contract.Rule) {
 }
 
 // reportMissingEnvFrom adds the most specific findings for a container without a usable envFrom.
+// lastPrefixed is the index of the last envFrom with the Secret and a prefix, or -1.
 func (c *container) reportMissingEnvFrom(target Target, rules []contract.Rule, lastPrefixed int) {
 	mount := slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return len(volumeRefs(c.volumeOf(m), target.Secret)) > 0 })
 	switch {

@@ -1,7 +1,6 @@
 package secretcheck
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,9 +14,14 @@ import (
 // is wrong. The texts in this file have placeholders such as {secret}, which message replaces.
 func (d decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) string {
 	w := d.workloadWith(reason)
-	text, approvalHint := d.explain(reason, w)
-	if d.contractUID != "" { // The hint tells the user to add this UID to an annotation.
-		text += approvalHint
+	var text string
+	switch violation := d.violationMessage(reason); {
+	case messages[reason] != "":
+		text = messages[reason] + d.approvalHint(reason)
+	case violation != "":
+		text = violation
+	default:
+		text = d.findingMessage(w, reason)
 	}
 	spec := contract.NewSpec(mg.Spec.ForProvider.ContractParameters)
 	return strings.NewReplacer(
@@ -26,21 +30,28 @@ func (d decision) message(mg *v1alpha1.SecretCheck, reason contract.Reason) stri
 	).Replace(text)
 }
 
-// explain returns the text for a reason, and how to approve the contract if that is the next step. It
-// tries the fixed messages, then the violations of keys and fields, then the findings of the workload.
-func (d decision) explain(reason contract.Reason, w v1alpha1.WorkloadStatus) (text, approvalHint string) {
-	if text = cmp.Or(messages[reason], d.violationMessage(reason)); text != "" {
-		return text, approvalMessages[reason]
-	}
+// findingMessage names the first finding of a workload that has the reason. A finding is a mistake in
+// the Pod template. The message is empty if there is none.
+func (d decision) findingMessage(w v1alpha1.WorkloadStatus, reason contract.Reason) string {
 	i := slices.IndexFunc(w.Findings, func(f v1alpha1.WorkloadFinding) bool { return f.Reason == reason })
 	if i < 0 {
-		return "", approvalMessages[reason]
+		return ""
 	}
-	text = "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[i].Path + "."
-	if w.Injection == nil {
-		return text, approvalMessages[reason]
+	text := "{workload} does not consume Secret {secret} as specified: correct " + w.Findings[i].Path + "."
+	if w.Injection != nil {
+		// With injection, the provider adds missing variables itself. Say why it has not done so yet.
+		text += injectionMessages[w.Injection.Reason] + d.approvalHint(w.Injection.Reason)
 	}
-	return text + injectionMessages[w.Injection.Reason], approvalMessages[w.Injection.Reason]
+	return text
+}
+
+// approvalHint says how the owner of a workload allows the contract to change it. It is empty unless
+// the reason is a missing approval.
+func (d decision) approvalHint(reason contract.Reason) string {
+	if d.contractUID == "" {
+		return "" // The hint is useless without the UID that the owner must add to an annotation.
+	}
+	return approvalMessages[reason]
 }
 
 // workloadWith returns the first workload that has the reason, or an empty status.

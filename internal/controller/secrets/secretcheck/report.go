@@ -38,14 +38,15 @@ const maxFindings = 64
 const debounceTime = 10 * time.Second
 
 // report writes conditions, status and events. granted reports whether the contract is known to be
-// allowed to check the Secret. If gather failed, the conditions are Unknown. The previous findings
-// then stay only if granted is true, because they reveal something about the Secret.
+// allowed to check the Secret. gatherErr is the error from reading the objects. If it is set, the
+// conditions of d are Unknown, and there are no new findings.
 func (e *external) report(mg *v1alpha1.SecretCheck, d decision, granted bool, gatherErr error) {
 	satisfiedBefore, before := mg.GetCondition(v1alpha1.TypeSatisfied), mg.Status.AtProvider
 	switch {
 	case gatherErr == nil:
 		mg.Status.AtProvider = e.debounce(before, d.observation(mg, e.now()))
-	case !granted: // Remove the findings.
+	case !granted:
+		// The previous findings reveal something about the Secret, so only a granted contract keeps them.
 		mg.Status.AtProvider = v1alpha1.SecretCheckObservation{ContractGeneration: before.ContractGeneration}
 		mg.Status.AtProvider.CheckRequest = before.CheckRequest
 	}
@@ -75,33 +76,42 @@ func (e *external) report(mg *v1alpha1.SecretCheck, d decision, granted bool, ga
 // reasonOf returns the reason for the API, which must not be empty.
 func reasonOf(c condition) xpv2.ConditionReason { return cmp.Or(c.reason, setup.ReasonUnknown) }
 
-// debounce returns the observation to store. Returning before avoids a status write. A new
-// LastCheckedTime alone is never written. A new version of the Secret with the same findings is
-// written once in debounceTime. Anything else is written immediately.
-func (e *external) debounce(before, after v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
-	// masked is after, with the fields that a comparison ignores copied from before.
-	masked := after.DeepCopy()
-	masked.LastCheckedTime = before.LastCheckedTime
-	if equality.Semantic.DeepEqual(before, *masked) {
-		return before
+// debounce returns the observation for the status: the stored one, or the fresh one from this
+// reconcile. It keeps the stored one where it can, because an unchanged status is not written.
+func (e *external) debounce(stored, fresh v1alpha1.SecretCheckObservation) v1alpha1.SecretCheckObservation {
+	if equalExceptLastCheckedTime(stored, fresh) {
+		return stored
 	}
-	masked.NextCheckTime = before.NextCheckTime
-	if masked.ObservedSecret != nil && before.ObservedSecret != nil {
-		masked.ObservedSecret.ResourceVersion = before.ObservedSecret.ResourceVersion
-		masked.ObservedSecret.DataChangedTime = before.ObservedSecret.DataChangedTime
+	writtenRecently := stored.LastCheckedTime != nil && e.now().Sub(stored.LastCheckedTime.Time) < debounceTime
+	if writtenRecently && sameFindings(stored, fresh) {
+		// Postpone the fresh observation. NextCheckTime schedules the reconcile that writes it.
+		next := ptr.To(metav1.NewTime(stored.LastCheckedTime.Add(debounceTime)))
+		if fresh.NextCheckTime != nil && fresh.NextCheckTime.Before(next) {
+			next = fresh.NextCheckTime
+		}
+		stored.NextCheckTime = next
+		return stored
 	}
-	sameFindings := equality.Semantic.DeepEqual(before, *masked)
-	writtenRecently := before.LastCheckedTime != nil && e.now().Sub(before.LastCheckedTime.Time) < debounceTime
-	if !sameFindings || !writtenRecently {
-		return after
+	return fresh
+}
+
+func equalExceptLastCheckedTime(a, b v1alpha1.SecretCheckObservation) bool {
+	a.LastCheckedTime, b.LastCheckedTime = nil, nil
+	return equality.Semantic.DeepEqual(a, b)
+}
+
+// sameFindings reports whether two observations differ at most in the times of the checks and in the
+// version of the Secret.
+func sameFindings(a, b v1alpha1.SecretCheckObservation) bool {
+	findings := func(o *v1alpha1.SecretCheckObservation) *v1alpha1.SecretCheckObservation {
+		c := o.DeepCopy()
+		c.LastCheckedTime, c.NextCheckTime = nil, nil
+		if c.ObservedSecret != nil {
+			c.ObservedSecret.ResourceVersion, c.ObservedSecret.DataChangedTime = "", nil
+		}
+		return c
 	}
-	// Postpone the new version. NextCheckTime schedules the reconcile that writes it.
-	postponed := before
-	postponed.NextCheckTime = ptr.To(metav1.NewTime(before.LastCheckedTime.Add(debounceTime)))
-	if after.NextCheckTime != nil && after.NextCheckTime.Before(postponed.NextCheckTime) {
-		postponed.NextCheckTime = after.NextCheckTime
-	}
-	return postponed
+	return equality.Semantic.DeepEqual(findings(&a), findings(&b))
 }
 
 // observation converts the decision to status.atProvider.

@@ -25,6 +25,9 @@ import (
 //
 // Like kubectl rollout restart, a restart sets an annotation of the Pod template. Its value is the
 // version of the Secret, so the workload itself shows whether it was already restarted.
+//
+// In a normal restart, the status of the workload has these reasons in turn: RestartRequested (a
+// restart is due), RolloutInProgress (the annotation is set), RolloutCompleted.
 
 const (
 	// quietPeriod is how long the data of a Secret must be unchanged before workloads are restarted.
@@ -43,9 +46,6 @@ const (
 	restartManager         = "provider-terdut-restart"
 
 	eventRestarted event.Reason = "RestartedWorkload"
-
-	// restartNow is the result of decide for a workload that Update restarts. It is never reported.
-	restartNow = contract.ReasonNone
 )
 
 // A restartInput has the inputs for the decision whether one workload is restarted.
@@ -98,9 +98,8 @@ func (d *decision) decideRestarts(f *facts, now time.Time) {
 			r.previous = *s.Restart
 		}
 		reason := r.decide(now)
-		if reason == restartNow {
+		if reason == contract.ReasonRestartRequested && r.canRestartNow(now) {
 			d.restarts = append(d.restarts, dueRestart{Workload: w.Workload, annotation: r.annotation()})
-			reason = contract.ReasonRestartRequested // Until Update has restarted it.
 		}
 		d.workloads[i].Restart = &v1alpha1.RestartStatus{Reason: reason, Time: r.previous.Time}
 		conditions = append(conditions, restartCondition(reason))
@@ -122,7 +121,7 @@ func restartCondition(r contract.Reason) condition {
 	return failed(r)
 }
 
-// decide returns the reason for the status of the workload, or restartNow.
+// decide returns the reason for the status of the workload.
 func (r *restartInput) decide(now time.Time) contract.Reason {
 	switch {
 	case denied(r.podsErr):
@@ -141,11 +140,11 @@ func (r *restartInput) decide(now time.Time) contract.Reason {
 		return contract.ReasonFixedUsername
 	}
 
-	state, restarted := r.rolloutState(now), r.hasCurrentVersion(r.template.ObjectMeta)
+	state, templateHasVersion := r.rolloutState(now), r.hasCurrentVersion(r.template.ObjectMeta)
 	switch {
-	case oldRunning && !restarted:
-		return r.obstacle(state, now)
-	case restarted || oldTerminating: // Old Pods also terminate without a restart, as after a new release.
+	case oldRunning && !templateHasVersion:
+		return r.reasonBeforeRestart(state, now)
+	case templateHasVersion || oldTerminating: // Old Pods also terminate without a restart, as after a new release.
 		return r.progress(state, oldTerminating)
 	}
 	return contract.ReasonNoRestartNeeded
@@ -164,15 +163,10 @@ func (r *restartInput) progress(state rollout, oldTerminating bool) contract.Rea
 	return contract.ReasonRolloutInProgress
 }
 
-// obstacle returns the first reason why a workload with old values is not restarted yet, or restartNow.
-func (r *restartInput) obstacle(state rollout, now time.Time) contract.Reason {
-	changedAt, lastRestart := r.facts.changedAt.Time, r.previous.Time
-	// The provider restarts a workload only once for each change of the data. Otherwise it would
-	// replace Pods for ever if a controller reverts the annotation. It waits quietPeriod after a
-	// change, so an earlier restart was for earlier data.
-	restartedForThisChange := lastRestart != nil && lastRestart.Sub(changedAt) >= quietPeriod
-	changedRecently := now.Sub(changedAt) < quietPeriod
-	restartedRecently := lastRestart != nil && now.Sub(lastRestart.Time) < restartInterval
+// reasonBeforeRestart returns the reason for a workload that runs with old values, and whose Pod
+// template lacks the Secret's version. It is the first obstacle to a restart, or else
+// RestartRequested.
+func (r *restartInput) reasonBeforeRestart(state rollout, now time.Time) contract.Reason {
 	switch {
 	case !r.satisfied || r.facts.restart.usesInvalidSecret(r.workload):
 		return contract.ReasonContractNotSatisfied
@@ -182,20 +176,43 @@ func (r *restartInput) obstacle(state rollout, now time.Time) contract.Reason {
 		return contract.ReasonRestartNotApproved
 	case state == rolloutReplacing:
 		return contract.ReasonRolloutInProgress
-	case restartedForThisChange && state == rolloutFailed:
-		return contract.ReasonRolloutStuck
-	case restartedForThisChange: // But the template no longer has the annotation.
+	case r.lastRestartWasForCurrentData():
+		// The provider restarts a workload only once for each change of the data. Otherwise it would
+		// replace Pods for ever if a controller keeps reverting the annotation.
+		if state == rolloutFailed {
+			return contract.ReasonRolloutStuck
+		}
 		return contract.ReasonRestartReverted
-	case changedRecently || restartedRecently:
-		return contract.ReasonRestartRequested // The restart is due, and follows in a later reconcile.
-	case !r.facts.restart.loginVerified:
+	case !r.facts.restart.loginVerified && !r.tooEarly(now): // Reported only once it delays the restart.
 		return contract.ReasonLoginNotVerified
-	case r.previous.Reason != contract.ReasonRestartRequested:
-		// Store this reason first, and restart in the next reconcile. Otherwise the status could keep
-		// RolloutCompleted from an earlier restart, and progress would report this one as completed.
-		return contract.ReasonRestartRequested
 	}
-	return restartNow
+	return contract.ReasonRestartRequested
+}
+
+// lastRestartWasForCurrentData reports whether the status records a restart for the current data of
+// the Secret. The provider waits quietPeriod after a change, so such a restart is at least
+// quietPeriod after changedAt.
+func (r *restartInput) lastRestartWasForCurrentData() bool {
+	lastRestart := r.previous.Time
+	return lastRestart != nil && lastRestart.Sub(r.facts.changedAt.Time) >= quietPeriod
+}
+
+// tooEarly reports whether a restart must still wait for quietPeriod or restartInterval.
+func (r *restartInput) tooEarly(now time.Time) bool {
+	lastRestart := r.previous.Time
+	changedRecently := now.Sub(r.facts.changedAt.Time) < quietPeriod
+	restartedRecently := lastRestart != nil && now.Sub(lastRestart.Time) < restartInterval
+	return changedRecently || restartedRecently
+}
+
+// canRestartNow reports whether a requested restart happens in this reconcile.
+//
+// An earlier reconcile must have stored RestartRequested, because the status write after the restart
+// can fail. The status could then still have RolloutCompleted from the previous restart, and progress
+// would report the new rollout as completed.
+func (r *restartInput) canRestartNow(now time.Time) bool {
+	requestStored := r.previous.Reason == contract.ReasonRestartRequested
+	return requestStored && !r.tooEarly(now) && r.facts.restart.loginVerified
 }
 
 // allowsRecreate reports whether the owner of a Deployment accepts the downtime of a restart.

@@ -14,6 +14,14 @@ import (
 // B, then A again. This file finds containers that take the password from the Secret but have a
 // hard-coded user name. After a restart, they would log in as A with the password of B.
 
+// A role is one of the two roles between which rotations alternate.
+type role int
+
+const (
+	roleA role = iota
+	roleB      // The API calls it secondLogin.
+)
+
 // constantKeys of a Tenant's Secret can have the name of role A as their value. They are not user
 // names, because a rotation does not change them.
 var constantKeys = []string{"dbname", "owner"}
@@ -22,26 +30,31 @@ var constantKeys = []string{"dbname", "owner"}
 type loginKeys struct {
 	secret               string
 	usernames, passwords []string
-	// secondRole is the name of role B. secondIsCurrent is true if the Secret has that user name now.
-	secondRole      string
-	secondIsCurrent bool
+	// currentRole is the role whose user name the Secret has now.
+	currentRole role
+	roleBName   string
 }
 
 // loginKeysOf finds the keys by their values, because the templates of a Secret can copy the user
-// name and the password to any key. It returns no keys if rotations keep the user name.
+// name and the password to any key. It returns no keys if the Secret stays on role A, because a
+// hard-coded user name is safe then.
 func loginKeysOf(s *corev1.Secret, logins []login) loginKeys {
 	k := loginKeys{secret: s.Name}
 	for _, l := range logins {
 		if l.second == nil {
-			continue
+			continue // There is no role B.
 		}
 		username, password := s.Data[l.check.SecretRef.UsernameKey], s.Data[l.check.SecretRef.PasswordKey]
-		secondIsCurrent := string(username) == l.second.Name
-		// A hard-coded A is safe if the Secret has A now, and rotations replace only the password.
-		if l.second.KeepsUsername() && !secondIsCurrent {
+		currentRole := roleA
+		if string(username) == l.second.Name {
+			currentRole = roleB
+		}
+		// With an overlap of 0, rotations replace only the password, so the Secret stays on its current
+		// role. That can be B, from a rotation before the overlap was 0. A hard-coded A is wrong then.
+		if staysOnRoleA := l.second.KeepsUsername() && currentRole == roleA; staysOnRoleA {
 			continue
 		}
-		k.secondRole, k.secondIsCurrent = l.second.Name, secondIsCurrent
+		k.currentRole, k.roleBName = currentRole, l.second.Name
 		for key, value := range s.Data {
 			switch {
 			case bytes.Equal(value, password):
@@ -61,17 +74,24 @@ func (k loginKeys) hardCodesUsername(pod *corev1.PodSpec) bool {
 }
 
 // hardCodesOtherRole reports whether any container has a hard-coded user name that is not the one in
-// the Secret. A container that does not mention role B is assumed to use role A.
+// the Secret.
 func (k loginKeys) hardCodesOtherRole(pod *corev1.PodSpec) bool {
 	return slices.ContainsFunc(slices.Concat(pod.InitContainers, pod.Containers), func(c corev1.Container) bool {
-		literals := slices.Concat(c.Command, c.Args)
-		for _, e := range c.Env {
-			literals = append(literals, e.Value)
-		}
-		usesSecond := strings.Contains(strings.Join(literals, " "), k.secondRole)
-		usesCurrentRole := usesSecond == k.secondIsCurrent
-		return k.onlyPassword(pod, c) && !usesCurrentRole
+		return k.onlyPassword(pod, c) && k.hardCodedRole(c) != k.currentRole
 	})
+}
+
+// hardCodedRole guesses the role of a container with a hard-coded user name. It is B if the command,
+// the arguments or a variable contain the name of B, and otherwise A.
+func (k loginKeys) hardCodedRole(c corev1.Container) role {
+	literals := slices.Concat(c.Command, c.Args)
+	for _, e := range c.Env {
+		literals = append(literals, e.Value)
+	}
+	if strings.Contains(strings.Join(literals, " "), k.roleBName) {
+		return roleB
+	}
+	return roleA
 }
 
 // onlyPassword reports whether a container takes the password from the Secret, but not the user name.
