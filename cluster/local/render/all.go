@@ -33,8 +33,8 @@ import (
 // maxSteps stops a function whose result always changes.
 const maxSteps = 30
 
-// healthyCluster has two templates: "status" is the status of a healthy object, and "database" is the
-// object that a TerdutServer names as its database.
+// healthyCluster has two templates. "status" gives the status of a healthy object. "database" gives the
+// Tenant or PostgreSQL cluster that a TerdutServer refers to, with default settings.
 //
 //go:embed healthy.yaml.tmpl
 var healthyCluster string
@@ -67,7 +67,7 @@ func (r *Renderer) All(ctx context.Context, documents []byte) ([]byte, error) {
 		pending = pending[1:]
 		out = append(out, o)
 		if isComposite(o) {
-			_, composed, err := r.converge(ctx, o, manifests)
+			composed, err := r.composedResources(ctx, o, manifests)
 			if err != nil {
 				return nil, fmt.Errorf("cannot render %s %q: %w", o.GetKind(), o.GetName(), err)
 			}
@@ -108,12 +108,21 @@ func (r *Renderer) validate(ctx context.Context, objects []object) error {
 	return err
 }
 
-// converge returns a composite resource with its final status, and its composed resources.
-func (r *Renderer) converge(ctx context.Context, xr object, manifests []object) (final object, composed []object, err error) {
-	required, err := r.databaseOf(ctx, xr, manifests)
-	if err != nil {
-		return nil, nil, err
+// composedResources returns the resources that a composite resource composes in a healthy cluster.
+func (r *Renderer) composedResources(ctx context.Context, xr object, manifests []object) (composed []object, err error) {
+	var required []object
+	if xr.GetKind() == "TerdutServer" { // Its function waits until the database is healthy.
+		if required, err = r.healthyDatabase(ctx, xr, manifests); err != nil {
+			return nil, err
+		}
 	}
+	_, composed, err = r.converge(ctx, xr, required)
+	return composed, err
+}
+
+// converge renders a composite resource until its composed resources stop changing, and returns both.
+// required has the other objects that the function can read: Crossplane's required resources.
+func (r *Renderer) converge(ctx context.Context, xr object, required []object) (final object, composed []object, err error) {
 	xr = xr.DeepCopy()
 	xr.SetGeneration(1)
 	if err := errors.Join(r.write("xr.yaml", xr), r.write("required.yaml", required...)); err != nil {
@@ -158,32 +167,52 @@ func (r *Renderer) checkReady(o object) error {
 	return nil
 }
 
-// databaseOf returns what the function of a TerdutServer reads about its database, all healthy: a
-// PostgreSQL cluster, or a Tenant with its composed resources. It returns nothing for other kinds.
-func (r *Renderer) databaseOf(ctx context.Context, xr object, manifests []object) ([]object, error) {
-	// The template gives a database with default settings. A manifest of the same name replaces it.
-	database := &unstructured.Unstructured{}
-	if err := execute("database", xr, &database.Object); err != nil {
+// healthyDatabase returns the objects that the function of a TerdutServer reads about its database: a
+// Tenant with its composed resources, a PostgreSQL cluster, or none.
+func (r *Renderer) healthyDatabase(ctx context.Context, server object, manifests []object) ([]object, error) {
+	database, found, err := referencedDatabase(server, manifests)
+	switch {
+	case err != nil:
 		return nil, err
-	}
-	if database.Object == nil {
+	case !found:
 		return nil, nil
-	}
-	for _, m := range manifests {
-		if m.GetKind() == database.GetKind() && m.GetNamespace() == database.GetNamespace() && m.GetName() == database.GetName() {
-			database = m
-		}
-	}
-	if !isComposite(database) {
+	case isComposite(database): // A Tenant.
+		return r.healthyTenant(ctx, database)
+	default: // A PostgreSQL cluster of CloudNativePG or Zalando.
 		return healthy(database)
 	}
-	tenant, composed, err := r.converge(ctx, database, nil)
+}
+
+// referencedDatabase returns the Tenant or PostgreSQL cluster that a TerdutServer refers to. If the
+// manifests do not have that object, it returns one with default settings. found is false if the
+// TerdutServer has neither tenantRef nor postgresClusterRef.
+func referencedDatabase(server object, manifests []object) (database object, found bool, err error) {
+	defaults := &unstructured.Unstructured{}
+	if err := execute("database", server, &defaults.Object); err != nil {
+		return nil, false, err
+	}
+	if defaults.Object == nil { // Without a reference, the template prints nothing.
+		return nil, false, nil
+	}
+	for _, m := range slices.Backward(manifests) { // The last of several duplicates wins.
+		if m.GetKind() == defaults.GetKind() && m.GetNamespace() == defaults.GetNamespace() && m.GetName() == defaults.GetName() {
+			return m, true, nil
+		}
+	}
+	return defaults, true, nil
+}
+
+// healthyTenant returns a Tenant and its composed resources, with their status in a healthy cluster.
+func (r *Renderer) healthyTenant(ctx context.Context, manifest object) ([]object, error) {
+	tenant, composed, err := r.converge(ctx, manifest, nil)
 	if err != nil {
 		return nil, err
 	}
-	tenant.SetUID(metav1.GetControllerOf(composed[0]).UID) // The CLI prints the UID only in owner references.
-	composed, err = healthy(composed...)
-	return append(composed, tenant), err
+	// The function of a TerdutServer accepts a PGDatabase only if its controller has the Tenant's UID.
+	// The CLI prints that UID only in the owner references, so copy it from there.
+	tenant.SetUID(metav1.GetControllerOf(composed[0]).UID) // A Tenant always composes at least its PGDatabase.
+	objects, err := healthy(composed...)
+	return append(objects, tenant), err
 }
 
 // healthy returns copies of objects with the status that they have in a healthy cluster.

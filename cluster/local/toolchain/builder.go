@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/ryuvia/provider-terdut/cluster/local/process"
 )
@@ -26,6 +27,21 @@ type builder struct {
 	progress io.Writer
 }
 
+// A batch has the missing tools that belong in one cache folder. They share most code, so one go
+// command builds them all.
+type batch struct {
+	// folder is named after the hash of module and omit, so these are the same for all its tools.
+	folder string
+	module string
+	omit   *omission
+	tools  []namedTool
+}
+
+type namedTool struct {
+	tool
+	name string // Also the name of the executable in the cache folder.
+}
+
 // ensure returns the path of each named tool and builds the missing ones.
 func (b builder) ensure(ctx context.Context, tools map[string]tool, names []string) (map[string]string, error) {
 	paths, steps, err := b.plan(ctx, tools, names)
@@ -35,12 +51,11 @@ func (b builder) ensure(ctx context.Context, tools map[string]tool, names []stri
 	return paths, run(ctx, b.progress, steps)
 }
 
-// plan returns the path of each named tool, and the steps that build the missing ones. It installs tools
-// from conda-forge itself, without a step. The tools of a module share most code, so they share a step.
+// plan returns the path of each named tool, and the steps that build the missing ones. Tools from
+// conda-forge need no step, because plan installs them at once.
 func (b builder) plan(ctx context.Context, tools map[string]tool, names []string) (map[string]string, []step, error) {
 	paths := make(map[string]string, len(names))
-	missing := map[string][]string{} // The tools to build, by module.
-	var moduleOrder []string         // The keys of missing, in the order of names.
+	var missing []batch
 	for _, name := range names {
 		t, ok := tools[name]
 		if !ok {
@@ -50,28 +65,44 @@ func (b builder) plan(ctx context.Context, tools map[string]tool, names []string
 			paths[name] = path
 			continue
 		}
-		hash, err := b.hash(ctx, t)
+		hash, err := b.hash(ctx, t.module, t.omit)
 		if err != nil {
 			return nil, nil, fmt.Errorf("cannot hash tool module %q: %w", t.module, err)
 		}
-		paths[name] = filepath.Join(b.cache, hash, name)
+		folder := filepath.Join(b.cache, hash)
+		paths[name] = filepath.Join(folder, name)
 		if !exists(paths[name]) {
-			if !slices.Contains(moduleOrder, t.module) {
-				moduleOrder = append(moduleOrder, t.module)
-			}
-			missing[t.module] = append(missing[t.module], name)
+			missing = addToBatch(missing, folder, namedTool{tool: t, name: name})
 		}
 	}
-	steps := make([]step, 0, len(moduleOrder))
-	for _, m := range moduleOrder {
-		s := step{name: strings.Join(missing[m], ", ")}
-		for _, name := range missing[m] {
-			s.cost += tools[name].cost
+	return paths, b.buildSteps(missing), nil
+}
+
+// addToBatch adds a tool to the batch of its cache folder, or appends a new batch.
+func addToBatch(batches []batch, folder string, t namedTool) []batch {
+	for i := range batches {
+		if batches[i].folder == folder {
+			batches[i].tools = append(batches[i].tools, t)
+			return batches
 		}
-		s.run = func(ctx context.Context) error { return b.build(ctx, tools, paths, missing[m]) }
-		steps = append(steps, s)
 	}
-	return paths, steps, nil
+	return append(batches, batch{folder: folder, module: t.module, omit: t.omit, tools: []namedTool{t}})
+}
+
+// buildSteps returns one step for each batch.
+func (b builder) buildSteps(batches []batch) []step {
+	var steps []step
+	for _, batch := range batches {
+		var names []string
+		var cost time.Duration
+		for _, t := range batch.tools {
+			names = append(names, t.name)
+			cost += t.cost
+		}
+		build := func(ctx context.Context) error { return b.build(ctx, batch) }
+		steps = append(steps, step{name: strings.Join(names, ", "), cost: cost, run: build})
+	}
+	return steps
 }
 
 // findOrInstall returns the path of a tool that this machine has, or installs the tool from
@@ -94,21 +125,22 @@ func (b builder) findOrInstall(ctx context.Context, t tool) (string, bool) {
 		_, _ = fmt.Fprintln(b.progress, err) // This is not fatal, because the tool can be built.
 		return "", false
 	}
-	condaProgram := t.installed[len(t.installed)-1]
+	condaProgram := t.installed[len(t.installed)-1] // By convention, the package provides the last program.
 	return filepath.Join(dir, "bin", condaProgram.name), true
 }
 
-// hash returns a hash of everything that changes the tools of a module.
-func (b builder) hash(ctx context.Context, t tool) (string, error) {
-	dir := filepath.Join(b.modules, t.module)
+// hash returns a hash of everything that changes the tools of a module. omit has the source files
+// that the build leaves out, or is nil.
+func (b builder) hash(ctx context.Context, module string, omit *omission) (string, error) {
+	dir := filepath.Join(b.modules, module)
 	version, err := goCommand(ctx, dir, "env", "GOVERSION")
 	if err != nil {
 		return "", err
 	}
 	h := sha256.New()
 	_, _ = fmt.Fprintf(h, "%s/%s %s%s\n", runtime.GOOS, runtime.GOARCH, version, linkFlags) // Writing to a hash never fails.
-	if t.omit != nil {
-		_, _ = fmt.Fprintln(h, *t.omit)
+	if omit != nil {
+		_, _ = fmt.Fprintln(h, *omit)
 	}
 
 	files := []string{filepath.Join(dir, "go.mod"), filepath.Join(dir, "go.sum")}
@@ -131,33 +163,32 @@ func (b builder) hash(ctx context.Context, t tool) (string, error) {
 	return hex.EncodeToString(h.Sum(nil))[:16], nil
 }
 
-// build builds tools of one module. It skips tools that another process built while this one
-// waited.
-func (b builder) build(ctx context.Context, tools map[string]tool, paths map[string]string, names []string) error {
-	folder := filepath.Dir(paths[names[0]]) // The tools of a module share one cache folder.
-	unlock, err := lock(ctx, filepath.Join(folder, ".lock"))
+// build builds the tools of a batch in a temporary folder, and then moves them to the cache folder.
+func (b builder) build(ctx context.Context, batch batch) error {
+	unlock, err := lock(ctx, filepath.Join(batch.folder, ".lock"))
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	if names = slices.DeleteFunc(names, func(name string) bool { return exists(paths[name]) }); len(names) == 0 {
+	// Another process can have built tools while this one waited for the lock.
+	missing := slices.DeleteFunc(batch.tools, func(t namedTool) bool { return exists(filepath.Join(batch.folder, t.name)) })
+	if len(missing) == 0 {
 		return nil
 	}
 
-	tmp, err := os.MkdirTemp(folder, "new")
+	tmp, err := os.MkdirTemp(batch.folder, "new")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp) // Best-effort cleanup.
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", linkFlags, "-o", tmp}
-	for _, name := range names {
-		args = append(args, tools[name].pkg)
+	for _, t := range missing {
+		args = append(args, t.pkg)
 	}
-	t := tools[names[0]]
-	dir := filepath.Join(b.modules, t.module)
-	if t.omit != nil { // Build from a copy of the module without the omitted files.
+	dir := filepath.Join(b.modules, batch.module)
+	if batch.omit != nil { // Build from a copy of the module without the omitted files.
 		source := filepath.Join(tmp, "source")
-		if err := t.omit.prepare(ctx, dir, source); err != nil {
+		if err := batch.omit.prepare(ctx, dir, source); err != nil {
 			return err
 		}
 		dir = source
@@ -165,8 +196,9 @@ func (b builder) build(ctx context.Context, tools map[string]tool, paths map[str
 	if _, err := goCommand(ctx, dir, args...); err != nil {
 		return err
 	}
-	for _, name := range names {
-		if err := os.Rename(filepath.Join(tmp, cmp.Or(tools[name].output, name)), paths[name]); err != nil {
+	for _, t := range missing {
+		built := filepath.Join(tmp, cmp.Or(t.output, t.name))
+		if err := os.Rename(built, filepath.Join(batch.folder, t.name)); err != nil {
 			return err
 		}
 	}

@@ -5,22 +5,27 @@ import (
 	"html"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
-// Layout of the terminal in the recording. All but columns are in pixels.
+// columns is the width of the terminal in characters.
+const columns = 104
+
+// Layout of the terminal, in pixels.
 const (
-	columns    = 104
 	charWidth  = 8.4
 	lineHeight = 20
+	baseline   = 15 // From the top of a line to the baseline of its text.
 	margin     = 18
 )
 
 // Timing of the animation, in seconds.
 const (
-	perChar      = 0.015
-	afterCommand = 0.2
-	afterOutput  = 0.8
-	longestWait  = 1
+	pauseAtStart      = 0.5
+	typingPerChar     = 0.015
+	pauseAfterCommand = 0.2
+	pauseAfterOutput  = 0.8
+	longestRunTime    = 1 // A command that took longer is shown as taking this long.
 )
 
 // A step is a command with its output.
@@ -29,10 +34,9 @@ type step struct {
 	took            time.Duration
 }
 
-// svg is the format of the recording. Its arguments are width, height, the lines, and the size of the
-// border. CSS animations show each line at its time. A command looks typed because a rectangle covers
-// it and shrinks by one character at a time.
-const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %[1]d %[2]d"
+// svgFormat is the whole image. Its arguments are [1] width, [2] height, [3] the elements of all lines,
+// and [4] width and [5] height of the border.
+const svgFormat = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %[1]d %[2]d"
  width="%[1]d" height="%[2]d" role="img">
 <title>An application team creates a PostgreSQL database and logs in to it</title>
 <style>
@@ -49,56 +53,90 @@ text { font: 14px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 </svg>
 `
 
-// render returns an animated SVG of a terminal. Commands are typed, and long waits are shortened.
+// render returns the recording: an animated SVG of a terminal that types and runs commands.
 func render(steps []step) []byte {
-	var lines strings.Builder
-	top, delay := margin, 0.5 // The upper edge of the next line, and the seconds until it appears.
-	add := func(text, class string) {
-		for _, line := range wrap(text) {
-			chars := len([]rune(line))
-			width := float64(chars) * charWidth // The attribute textLength enforces this width in every font.
-			if chars > 0 {
-				fmt.Fprintf(&lines, `<text class="line %s" x="%d" y="%d" textLength="%.1f"
- xml:space="preserve" style="animation-delay:%.2fs">%s</text>
-`, class, margin, top+lineHeight-5, width, delay, html.EscapeString(line))
-			}
-			if class == "command" { // Commands are typed, and output appears at once.
-				typing := float64(chars) * perChar
-				fmt.Fprintf(&lines, `<rect class="cover" x="%d" y="%d" width="%.1f" height="%d"
- style="animation-delay:%.2fs;animation-duration:%.2fs;animation-timing-function:steps(%d)"/>
-`, margin, top, width, lineHeight, delay, typing, chars)
-				delay += typing
-			}
-			top += lineHeight
-		}
-	}
+	t := terminal{top: margin, now: pauseAtStart}
 	for _, s := range steps {
-		add("$ "+s.command, "command")
-		delay += afterCommand + min(s.took.Seconds(), longestWait)
+		t.typeCommand(s.command)
+		t.now += pauseAfterCommand + min(s.took.Seconds(), longestRunTime)
 		if output := strings.TrimRight(s.output, "\n"); output != "" {
-			for text := range strings.SplitSeq(output, "\n") {
-				add(strings.TrimRight(text, " "), "output")
-			}
-			delay += afterOutput
+			t.printOutput(output)
+			t.now += pauseAfterOutput
 		}
 	}
-	longest := columns * charWidth
-	width, height := 2*margin+int(longest), top+margin
-	return fmt.Appendf(nil, svg, width, height, lines.String(), width-1, height-1)
+	textWidth := columns * charWidth
+	width, height := 2*margin+int(textWidth), t.top+margin
+	borderWidth, borderHeight := width-1, height-1 // The stroke adds half a pixel on each side.
+	return fmt.Appendf(nil, svgFormat, width, height, t.elements.String(), borderWidth, borderHeight)
 }
 
-// wrap splits a line that is longer than the terminal is wide, if possible between two words.
-func wrap(text string) []string {
-	out, rest := []string{}, []rune(text)
-	for len(rest) > columns {
-		end, next := columns, columns // Where this line ends, and where the next one starts.
-		for i := columns; i > 0; i-- {
-			if rest[i] == ' ' {
-				end, next = i, i+1
-				break
-			}
-		}
-		out, rest = append(out, string(rest[:end])), rest[next:]
+// A terminal collects the SVG elements of its lines, from top to bottom.
+type terminal struct {
+	elements strings.Builder
+	top      int     // The upper edge of the current line, in pixels.
+	now      float64 // When the current line appears, in seconds since the start of the animation.
+}
+
+// typeCommand adds a command that appears one character at a time.
+func (t *terminal) typeCommand(command string) {
+	for _, line := range wrap("$ " + command) {
+		chars := utf8.RuneCountInString(line)
+		duration := float64(chars) * typingPerChar
+		t.drawText(line, "command")
+		t.drawCover(chars, duration)
+		t.now += duration
+		t.top += lineHeight
 	}
-	return append(out, string(rest))
+}
+
+// printOutput adds lines that all appear at once.
+func (t *terminal) printOutput(output string) {
+	for text := range strings.SplitSeq(output, "\n") {
+		for _, line := range wrap(strings.TrimRight(text, " ")) {
+			t.drawText(line, "output")
+			t.top += lineHeight
+		}
+	}
+}
+
+// drawText draws the text of the current line. A CSS animation hides it until t.now.
+func (t *terminal) drawText(text, cssClass string) {
+	if text == "" {
+		return
+	}
+	width := float64(utf8.RuneCountInString(text)) * charWidth // The attribute textLength enforces this width in every font.
+	fmt.Fprintf(&t.elements, `<text class="line %s" x="%d" y="%d" textLength="%.1f"
+ xml:space="preserve" style="animation-delay:%.2fs">%s</text>
+`, cssClass, margin, t.top+baseline, width, t.now, html.EscapeString(text))
+}
+
+// drawCover hides the current line behind a rectangle in the background colour. From t.now, the
+// rectangle shrinks by one character at a time, so that the line looks typed.
+func (t *terminal) drawCover(chars int, duration float64) {
+	fmt.Fprintf(&t.elements, `<rect class="cover" x="%d" y="%d" width="%.1f" height="%d"
+ style="animation-delay:%.2fs;animation-duration:%.2fs;animation-timing-function:steps(%d)"/>
+`, margin, t.top, float64(chars)*charWidth, lineHeight, t.now, duration, chars)
+}
+
+// wrap splits text into lines that fit the terminal.
+func wrap(text string) []string {
+	var lines []string
+	rest := []rune(text)
+	for len(rest) > columns {
+		var line []rune
+		line, rest = cutLine(rest)
+		lines = append(lines, string(line))
+	}
+	return append(lines, string(rest))
+}
+
+// cutLine splits a text that is wider than the terminal at the last possible space, and drops that
+// space. If there is none, it splits the word.
+func cutLine(text []rune) (line, rest []rune) {
+	for i := columns; i > 0; i-- {
+		if text[i] == ' ' {
+			return text[:i], text[i+1:]
+		}
+	}
+	return text[:columns], text[columns:]
 }
