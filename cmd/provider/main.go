@@ -103,8 +103,8 @@ func main() {
 func (c *cli) run(ctx context.Context) error {
 	zl := zap.New(zap.UseDevMode(c.Debug))
 	log := logging.NewLogrLogger(zl.WithName("provider-terdut"))
-	// klog and client-go use this logger too. --debug does not raise their verbosity, because they
-	// would log the bodies of requests.
+	// --debug does not raise the verbosity of klog and client-go, because they would log the bodies
+	// of requests.
 	ctrl.SetLogger(zl)
 
 	cfg, err := ctrl.GetConfig()

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -47,18 +46,21 @@ const (
 )
 
 // A rotation is one run of the command rotate. It only sets a field of the Tenant and then polls the
-// status. The composition function and the provider replace the credential. The previous credential
-// keeps working for a grace period, the overlap, which begins when the Secret has the new one.
+// status. The composition function and the provider replace the credential.
+//
+// Rotations alternate between two user names. The previous one keeps working for a grace period, the
+// overlap, which begins when the Secret has the new credential. With an overlap of 0, the user name
+// stays and only the password changes.
 type rotation struct {
 	*command
 
 	ref            credentialRef
 	leaked, follow bool
 	timeout        time.Duration
-	// request sets leakedAt with --leaked, and otherwise trigger: any new text, which starts a rotation.
-	// It writes the value to the spec. The status repeats it once the new password is generated.
-	trigger  string
-	leakedAt time.Time
+	// request writes one of these two values to the Tenant's spec. The status repeats the value once
+	// the new password is generated.
+	trigger  string    // Without --leaked. Any new text starts a rotation.
+	leakedAt time.Time // With --leaked.
 }
 
 func (c *command) rotate() *cobra.Command {
@@ -129,14 +131,9 @@ func (r *rotation) request(ctx context.Context) error {
 		}
 		return r.setField(ctx, o, "leakedAt", r.leakedAt.UTC().Format(time.RFC3339))
 	}
-	// A new rotation cannot start during the overlap, so refuse it. Do not refuse if the Tenant is not
-	// Ready: the last rotation may be stuck, and this run must be able to continue or repair it.
-	if p := s.Previous; p != nil && o.IsReady() {
-		endsBeforeTimeout := p.ValidUntil != nil && !p.ValidUntil.After(r.Now().Add(r.timeout))
-		if !endsBeforeTimeout {
-			return fmt.Errorf("cannot rotate before the previous credential has ended: wait, set a shorter rotation.overlap, or use --leaked\n%s",
-				printable(p.Summary()))
-		}
+	if r.blockedByOverlap(o, s) {
+		return fmt.Errorf("cannot rotate before the previous credential has ended: wait, set a shorter rotation.overlap, or use --leaked\n%s",
+			printable(s.Previous.Summary()))
 	}
 	specTrigger := s.rotationSpec.Trigger
 	fromEarlierRun := strings.HasPrefix(specTrigger, triggerPrefix)
@@ -152,34 +149,56 @@ func (r *rotation) request(ctx context.Context) error {
 	return r.setField(ctx, o, "trigger", r.trigger)
 }
 
+// blockedByOverlap reports whether the command must refuse to rotate. The next rotation needs the user
+// name of the previous credential, so it cannot start until the overlap ends.
+func (r *rotation) blockedByOverlap(tenant *objects.Object, s credentialStatus) bool {
+	switch {
+	case s.Previous == nil:
+		return false
+	case !tenant.IsReady():
+		return false // The last rotation may be stuck, and this run must be able to continue or repair it.
+	case s.Previous.ValidUntil == nil:
+		return true // The end of the overlap is not known yet.
+	}
+	// If the overlap ends within --timeout, the request can wait in the spec until then.
+	deadline := r.Now().Add(r.timeout)
+	return s.Previous.ValidUntil.After(deadline)
+}
+
 // rotationInProgress reports whether the rotation for the trigger in the spec is still running, so
 // that the caller can wait for it instead of starting another. In doubt it reports false: a needless
 // rotation is safer than reporting an old password as new.
 func rotationInProgress(tenant *objects.Object, s credentialStatus, now time.Time) bool {
-	requestedTrigger, handledTrigger := s.rotationSpec.Trigger, s.Trigger
-	reason := tenant.Condition(v1alpha1.TypeAvailable).Reason
-	switch {
-	case s.CreatedTime == nil:
+	if s.CreatedTime == nil {
 		return false // There is no password yet, or it is lost.
-	case requestedTrigger != handledTrigger:
+	}
+	if requested, handled := s.rotationSpec.Trigger, s.Trigger; requested != handled {
 		return true // The new password is not generated yet.
-	case tenant.Condition(objects.Ready).Status != metav1.ConditionFalse:
-		return false // The new password is generated, and the Tenant waits for nothing.
-	case reason == string(openbaov1alpha1.ReasonDataLost):
+	}
+	if tenant.Condition(objects.Ready).Status != metav1.ConditionFalse {
+		return false // The new password is generated, and the Tenant is Ready or its state is unknown.
+	}
+	return passwordOnItsWay(tenant, s, now)
+}
+
+// passwordOnItsWay estimates whether a generated password is still on its way to the Secret, while the
+// Tenant is not Ready. Ready=False alone does not prove that, because another login can be the cause.
+func passwordOnItsWay(tenant *objects.Object, s credentialStatus, now time.Time) bool {
+	availableReason := tenant.Condition(v1alpha1.TypeAvailable).Reason
+	if availableReason == string(openbaov1alpha1.ReasonDataLost) {
 		return false // OpenBao has lost the password. Only a new rotation repairs that.
 	}
-	// The new password exists, but the Tenant is not Ready. The cause can also be another login, so
-	// look for signs that this password is still on its way to the Secret.
 	justGenerated := now.Sub(s.CreatedTime.Time).Abs() < deliveryTime
-	if overlap := s.rotationSpec.Overlap; overlap != nil && overlap.Duration == 0 {
-		// A failed rotation does not count. If the server rejects the new user name, only another
-		// rotation helps: without overlap, it returns to the user name that last worked.
-		failed := !slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), reason)
-		return justGenerated && !failed
+	overlap := s.rotationSpec.Overlap
+	if hasOverlap := overlap == nil || overlap.Duration != 0; hasOverlap { // nil is the default overlap.
+		// The status shows the delivery: the previous login gets its ValidUntil when the Secret has the new password.
+		undelivered := s.Previous != nil && s.Previous.ValidUntil == nil
+		return justGenerated || undelivered
 	}
-	// The previous login gets its ValidUntil as soon as the Secret has the new password.
-	undelivered := s.Previous != nil && s.Previous.ValidUntil == nil
-	return justGenerated || undelivered
+	// Without an overlap, no previous login shows the delivery, so rely on the password's age. After a
+	// failure, report false: a new rotation can repair it, because it uses the user name that last worked.
+	progressing := slices.Contains(reasons.Of(reasons.Progressing, reasons.Tenant), availableReason)
+	return justGenerated && progressing
 }
 
 // setField sets one field of the credential's rotation, if the Tenant has not changed since it was read.
@@ -201,9 +220,12 @@ func (r *rotation) delivered(o *objects.Object, s credentialStatus) (done bool, 
 	if r.leaked {
 		handled = s.LeakedAt != nil && !s.LeakedAt.Time.Before(r.leakedAt)
 	}
+	done = handled && o.IsReady()
+	if message := o.Condition(v1alpha1.TypeAvailable).Message; message != "" {
+		return done, message
+	}
 	// While a rotation is postponed, the Tenant stays Available, and these two conditions say why.
-	delays := strings.TrimSpace(o.Condition(v1alpha1.TypeCredentialReady).Message + " " + o.Condition(v1alpha1.TypeLoginsReady).Message)
-	return handled && o.IsReady(), cmp.Or(o.Condition(v1alpha1.TypeAvailable).Message, delays)
+	return done, strings.TrimSpace(o.Condition(v1alpha1.TypeCredentialReady).Message + " " + o.Condition(v1alpha1.TypeLoginsReady).Message)
 }
 
 func previousEnded(o *objects.Object, s credentialStatus) (done bool, waitsFor string) {

@@ -39,51 +39,74 @@ var (
 // waits reports whether the problem is only a step in progress, and not a failure.
 func (p problem) waits() bool { return slices.Contains(waiting, p.Reason) }
 
-// rootCause searches the object and its composed resources for the condition that best explains why
-// the object is not Ready.
+// rootCause returns the condition that best explains why the object is not Ready. It is the object's
+// own problem, or one of a composed resource at any depth.
+//
+// For example, a Tenant's Available repeats the reason of its LoginsReady, which copies the reason of
+// a PGLogin. The root cause is then the condition of that PGLogin.
 func rootCause(o *objects.Object) problem {
 	own := ownProblem(o)
 	if o.GetDeletionTimestamp() != nil && own.waits() {
-		own.Reason = string(xpv2.ReasonDeleting)
+		own.Reason = string(xpv2.ReasonDeleting) // This only changes the reported reason: Deleting is in waiting too.
 	}
 	if own.Type == objects.Synced && o.IsComposite() {
 		return own // Crossplane cannot compose it, so its composed resources are not the cause.
 	}
 	causes := composedCauses(o)
-	// A composite resource often copies the reason of a composed resource. Return the original. If
-	// several composed resources have this reason, prefer one that the condition is about.
-	sameReason := slices.DeleteFunc(slices.Clone(causes), func(p problem) bool { return p.Reason != own.Reason })
-	if i := slices.IndexFunc(sameReason, own.isAbout); i >= 0 {
-		return sameReason[i]
-	}
-	if len(sameReason) > 0 {
-		return sameReason[0]
+	if original, found := own.copiedFrom(causes); found {
+		return original
 	}
 	if len(causes) > 0 && slices.Contains(indirect, own.Reason) {
-		return causes[0]
+		return causes[0] // The object only waits or reports a symptom, so a failure below it explains more.
 	}
 	return own
 }
 
-// isAbout reports whether p, a condition of a composite resource, covers the composed resource that
-// has the other problem. For example, a Tenant's LoginsReady covers its PGLogins.
-func (p problem) isAbout(composed problem) bool {
-	// Each kind has a table of reasons. Includes lists the tables from which a condition copies reasons.
-	conditionType := p.conditionType()
-	if !slices.Contains(p.object.Reasons().Includes[conditionType], composed.object.Reasons()) {
-		return false
+// copiedFrom returns the problem of a composed resource that has the same reason as p. If there are
+// several, it prefers a resource that p reports on.
+func (p problem) copiedFrom(causes []problem) (original problem, found bool) {
+	sameReason := slices.DeleteFunc(slices.Clone(causes), func(cause problem) bool { return cause.Reason != p.Reason })
+	if len(sameReason) == 0 {
+		return problem{}, false
 	}
-	// The kind is not enough: both a Tenant's owner role and its additional logins have BaoSecrets.
-	name := composed.object.GetAnnotations()[objects.AnnotationResourceName]
-	ofAdditionalLogin := strings.HasPrefix(name, "login-") || strings.HasPrefix(name, "credential-") // The owner's is "credential".
-	if conditionType == v1alpha1.TypeLoginsReady {
-		return ofAdditionalLogin
+	for _, cause := range sameReason {
+		if p.reportsOn(cause.object) {
+			return cause, true
+		}
 	}
-	return !ofAdditionalLogin
+	return sameReason[0], true
 }
 
-// composedCauses returns the problems of the composed resources, except steps that only wait. A
-// resource that is in use waits for the deletion of another one, so it comes last.
+// reportsOn reports whether p, a condition of a composite resource, describes the state of this
+// composed resource. For example, a Tenant's LoginsReady reports on its PGLogins.
+func (p problem) reportsOn(composed *objects.Object) bool {
+	underlyingType := p.conditionType() // For example LoginsReady, if p is the summary Available.
+	if !copiesReasons(p.object, underlyingType, composed) {
+		return false
+	}
+	// In a Tenant, the kind is not enough: both the owner role and the additional logins have BaoSecrets.
+	// The resources of other composite kinds never belong to an additional login.
+	if underlyingType == v1alpha1.TypeLoginsReady {
+		return belongsToAdditionalLogin(composed)
+	}
+	return !belongsToAdditionalLogin(composed)
+}
+
+// copiesReasons reports whether a condition of the composite resource copies reasons from resources
+// of the composed kind. A kind is identified by its table in the catalogue of reasons.
+func copiesReasons(composite *objects.Object, conditionType string, composed *objects.Object) bool {
+	sourceTables := composite.Reasons().Includes[conditionType]
+	return slices.Contains(sourceTables, composed.Reasons())
+}
+
+// belongsToAdditionalLogin reports whether a resource was composed for an entry of a Tenant's spec.logins.
+func belongsToAdditionalLogin(composed *objects.Object) bool {
+	name := composed.GetAnnotations()[objects.AnnotationResourceName]
+	return strings.HasPrefix(name, "login-") || strings.HasPrefix(name, "credential-") // The owner role's is "credential".
+}
+
+// composedCauses returns the root cause of each composed resource that fails. Those with the reason
+// InUse come last, because they only wait for the deletion of another resource.
 func composedCauses(o *objects.Object) []problem {
 	var causes, inUse []problem
 	for _, composed := range o.Composed {

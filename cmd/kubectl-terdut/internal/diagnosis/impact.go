@@ -22,19 +22,20 @@ const (
 	impactUnknown impact = "Unknown"
 )
 
-// serverProblems are problems of a PostgreSQL server that applications probably have too.
-var serverProblems = []string{
+// postgresProblems are problems of a PostgreSQL server that applications probably have too.
+var postgresProblems = []string{
 	string(postgresqlv1alpha1.ReasonInstanceUnreachable), string(postgresqlv1alpha1.ReasonTooManyConnections), string(postgresqlv1alpha1.ReasonReadOnly),
 }
 
-// impactOf returns whether applications work, and a sentence about it. It is empty for objects that
-// applications do not use.
+// impactOf returns how the problem p affects the applications that use o, and a sentence for the user.
+// p can be a condition of another object, such as a composed resource or the provider. Both results
+// are empty if there is nothing to report.
 func impactOf(o *objects.Object, p problem) (impact, string) {
 	switch o.GetKind() {
 	case "Tenant", "PGDatabase":
 		return loginImpact(o, p)
 	case "TerdutServer":
-		return serverImpact(o)
+		return onCallServerImpact(o)
 	case "TerdutTeam", "Integration":
 		return alertImpact(o)
 	case "SecretContract":
@@ -51,52 +52,69 @@ func secretOf(o *objects.Object) string {
 	return cmp.Or(o.Text("status", "secretRef", "name"), o.Text("spec", "secretRef", "name"), o.Text("spec", "forProvider", "loginCheck", "secretRef", "name"))
 }
 
-// loginImpact reports whether the login in the Secret works. It relies on LoginVerified, the result
-// of the provider's last login with that Secret. A known failure overrides a successful login.
+// loginImpact reports whether the login in the Secret of a Tenant or PGDatabase works. It relies on
+// LoginVerified, the result of the provider's last login with that Secret.
 func loginImpact(o *objects.Object, p problem) (impact, string) {
 	secret := secretOf(o)
 	if secret == "" {
 		return "", ""
 	}
-	login, db := o.Condition(v1alpha1.TypeLoginVerified), o.Find(postgresqlv1alpha1.PGDatabaseKind)
-	// LoginVerified is stale while the provider does not run, cannot reconcile the PGDatabase, or does
-	// not know whether the server is the right one.
-	providerDown := p.object.GetKind() == "Provider"
-	notSynced := db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse
-	serverInDoubt := slices.Contains([]string{string(postgresqlv1alpha1.ReasonIdentityChanged), string(postgresqlv1alpha1.ReasonRestoredCopy)}, p.Reason)
-	stale := providerDown || notSynced || serverInDoubt
-	succeeded := login.Status == metav1.ConditionTrue
-	neverSucceeded := !succeeded && db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == ""
-	switch {
-	case p.Reason == string(postgresqlv1alpha1.ReasonDataLost) && p.object.GetKind() == postgresqlv1alpha1.PGDatabaseKind:
+	// Check for a lost database first, because the last login can have succeeded before the loss.
+	if p.Reason == string(postgresqlv1alpha1.ReasonDataLost) && p.object.GetKind() == postgresqlv1alpha1.PGDatabaseKind {
 		return impactFailing, "Applications probably fail: the provider does not find the database on the server."
-	case login.Reason == string(postgresqlv1alpha1.ReasonLoginRejected):
-		return impactFailing, fmt.Sprintf("Applications cannot log in: the server rejects the login in Secret %q.", secret)
-	case login.Reason == string(postgresqlv1alpha1.ReasonEndpointUnreachable):
-		return impactFailing, fmt.Sprintf("Applications probably fail: the provider cannot log in at the address in Secret %q.", secret)
-	case succeeded && slices.Contains(serverProblems, p.Reason):
-		return impactUnknown, fmt.Sprintf("Applications are probably affected too. The last login with Secret %q succeeded, but was before this problem.", secret)
-	case succeeded && !stale && login.Reason == string(postgresqlv1alpha1.ReasonAddressNotChecked):
-		return impactUnknown, login.Message
-	case succeeded && !stale:
-		return impactNone, "Applications are not affected: " + loginWorks(secret)
-	case neverSucceeded:
-		return impactFailing, fmt.Sprintf("Applications that need Secret %q cannot start yet: no login with it has succeeded.", secret)
 	}
-	return impactUnknown, fmt.Sprintf("Applications may be affected: the login in Secret %q cannot be verified now.", secret)
+	login := o.Condition(v1alpha1.TypeLoginVerified)
+	switch login.Reason {
+	case string(postgresqlv1alpha1.ReasonLoginRejected):
+		return impactFailing, fmt.Sprintf("Applications cannot log in: the server rejects the login in Secret %q.", secret)
+	case string(postgresqlv1alpha1.ReasonEndpointUnreachable):
+		return impactFailing, fmt.Sprintf("Applications probably fail: the provider cannot log in at the address in Secret %q.", secret)
+	}
+	db := o.Find(postgresqlv1alpha1.PGDatabaseKind) // o itself, or its composed resource.
+	if login.Status != metav1.ConditionTrue {
+		if neverVerified := db != nil && db.Text("status", "atProvider", "loginVerifiedTime") == ""; neverVerified {
+			return impactFailing, fmt.Sprintf("Applications that need Secret %q cannot start yet: no login with it has succeeded.", secret)
+		}
+		return impactUnknown, loginNotVerifiable(secret)
+	}
+	// The last login succeeded. Applications work, unless there is a reason to doubt that result.
+	switch {
+	case slices.Contains(postgresProblems, p.Reason):
+		return impactUnknown, fmt.Sprintf("Applications are probably affected too. The last login with Secret %q succeeded, but was before this problem.", secret)
+	case loginVerifiedIsStale(db, p):
+		return impactUnknown, loginNotVerifiable(secret)
+	case login.Reason == string(postgresqlv1alpha1.ReasonAddressNotChecked):
+		return impactUnknown, login.Message // The provider has not tried the address that applications use.
+	}
+	return impactNone, "Applications are not affected: " + loginWorks(secret)
 }
 
-// serverImpact reports whether an on-call server receives alerts.
-func serverImpact(o *objects.Object) (impact, string) {
-	server := o.Condition(v1alpha1.TypeServerReady)
-	available := server.Status == metav1.ConditionTrue
+// loginVerifiedIsStale reports whether the provider cannot keep LoginVerified up to date. db can be nil.
+func loginVerifiedIsStale(db *objects.Object, p problem) bool {
+	providerDown := p.object.GetKind() == "Provider"
+	reconcileFails := db != nil && db.Condition(objects.Synced).Status == metav1.ConditionFalse
+	mayBeWrongServer := p.Reason == string(postgresqlv1alpha1.ReasonIdentityChanged) || p.Reason == string(postgresqlv1alpha1.ReasonRestoredCopy)
+	return providerDown || reconcileFails || mayBeWrongServer
+}
+
+func loginWorks(secret string) string { return fmt.Sprintf("the login in Secret %q works.", secret) }
+
+func loginNotVerifiable(secret string) string {
+	return fmt.Sprintf("Applications may be affected: the login in Secret %q cannot be verified now.", secret)
+}
+
+// onCallServerImpact reports whether an on-call server receives alerts.
+func onCallServerImpact(o *objects.Object) (impact, string) {
+	serverReady := o.Condition(v1alpha1.TypeServerReady)
+	// ServerReady can be False although the server runs, so use it only if the Deployment is not known.
+	available := serverReady.Status == metav1.ConditionTrue
 	if d := o.Find("Deployment"); d != nil {
 		available = objects.Field[int64](d, "status", "availableReplicas") > 0
 	}
 	switch {
 	case !available:
 		return impactFailing, "No replica of the on-call server is available, so no alerts arrive."
-	case server.Reason == v1alpha1.ReasonRouteRejected:
+	case serverReady.Reason == v1alpha1.ReasonRouteRejected:
 		return impactUnknown, "The on-call server runs, but senders outside the cluster cannot reach it."
 	}
 	return impactNone, "The on-call server runs and receives alerts."
@@ -115,5 +133,3 @@ func alertImpact(o *objects.Object) (impact, string) {
 	}
 	return impactNone, "Alerts arrive: all webhooks are ready."
 }
-
-func loginWorks(secret string) string { return fmt.Sprintf("the login in Secret %q works.", secret) }

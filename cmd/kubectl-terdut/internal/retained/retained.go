@@ -1,6 +1,9 @@
 // Package retained finds and deletes the data that deleted objects left behind. The provider marks
 // such data as retained when it keeps it during the deletion of the owning object. Data whose
 // object disappeared in another way has no mark: it is listed, but never deleted.
+//
+// The registry is the provider's table in PostgreSQL with the owning object of each database and
+// role. A second login is the role that alternates with the owner role in password rotations.
 package retained
 
 import (
@@ -76,10 +79,6 @@ type Finder struct {
 
 var errNotRetained = errors.New("it is not retained any more")
 
-// Instance.Retained takes a function that lists the existing objects, to find unmarked data without an
-// owner. With onlyMarked, which is nil, it returns only the data that is marked as retained.
-var onlyMarked postgresql.Existing
-
 // List returns everything that deleted objects of this cluster left behind.
 func (f *Finder) List(ctx context.Context) ([]Item, error) {
 	system, err := objects.Get(ctx, f.Kube, corev1.SchemeGroupVersion.WithKind("Namespace"), "", metav1.NamespaceSystem)
@@ -147,23 +146,19 @@ func (f *Finder) databases(ctx context.Context) ([]Item, error) {
 		return nil, err
 	}
 	defer server.Close() // This only closes the connections. Remove opens new ones.
-	existing := f.existingUIDs
+	var retained []postgresql.RetainedDatabase
 	if f.restoredCopy {
-		existing = onlyMarked
+		retained, err = f.listMarked(ctx, server)
+	} else {
+		retained, err = server.Retained(ctx, f.controlPlane, f.existingUIDs) // Also the unmarked ones whose object no longer exists.
 	}
-	retained, err := server.Retained(ctx, f.controlPlane, existing)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list retained databases: %w", err)
 	}
 	out := make([]Item, 0, len(retained))
 	for _, r := range retained {
-		item := Item{Kind: KindDatabase, Name: r.Database, Owner: r.Owner.Namespace + "/" + r.Owner.Name, Since: metav1.NewTime(r.Since)}
-		if r.Database == "" {
-			item.Kind, item.Name = KindRole, r.Role
-		}
-		if r.Imported {
-			item.Kind = KindImport
-		} else if r.Size >= 0 {
+		item := Item{Kind: kindOf(r), Name: cmp.Or(r.Database, r.Role), Owner: r.Owner.Namespace + "/" + r.Owner.Name, Since: metav1.NewTime(r.Since)}
+		if item.Kind == KindDatabase && r.Size >= 0 {
 			item.Bytes = &r.Size
 		}
 		if markedRetained := !r.Since.IsZero(); markedRetained {
@@ -174,46 +169,82 @@ func (f *Finder) databases(ctx context.Context) ([]Item, error) {
 	return out, nil
 }
 
-// drop removes an item of the kind Database, Import or Role.
+// listMarked returns the databases and roles that are marked as retained.
+func (f *Finder) listMarked(ctx context.Context, server *postgresql.Instance) ([]postgresql.RetainedDatabase, error) {
+	return server.Retained(ctx, f.controlPlane, nil) // Without existing UIDs, it does not search for unmarked ones.
+}
+
+func kindOf(r postgresql.RetainedDatabase) string {
+	switch {
+	case r.Database == "":
+		return KindRole
+	case r.Imported:
+		return KindImport
+	}
+	return KindDatabase
+}
+
+// drop removes an item of the kind Database, Import or Role, if it is still marked as retained.
 func (f *Finder) drop(ctx context.Context, server *postgresql.Instance, r postgresql.RetainedDatabase) (roleKept bool, err error) {
 	// The owner can have taken it back in the meantime, with a new managed resource.
-	marked, err := server.Retained(ctx, f.controlPlane, onlyMarked)
+	marked, err := f.listMarked(ctx, server)
 	if err != nil {
 		return false, err
 	}
 	if !slices.ContainsFunc(marked, func(m postgresql.RetainedDatabase) bool { return m.Names == r.Names && m.Owner == r.Owner }) {
 		return false, errNotRetained
 	}
-	// A reservation has the names that the provider recorded for an owning object: a database, its
-	// role, and optionally a second login role for password rotations.
+	// A reservation tells the client which database and roles to change, and which object must own them.
 	reservation := postgresql.Reservation{Names: r.Names, Owner: r.Owner}
-	toDrop := reservation.Logins() // The second login, if there is one, and then the role.
-	switch {
-	case r.Database == "": // KindRole: there is no database to drop.
-		toDrop[0].Database = r.Role // A placeholder: the client requires a valid database name.
-	case r.Imported: // KindImport: keep the database and its role, and drop only the second login.
-		toDrop = slices.DeleteFunc(toDrop, func(login postgresql.Reservation) bool { return login.Role == r.Role })
-	default: // KindDatabase
-		const terminateSessions = false // An open session means that the database is still in use.
-		if err := server.DropDatabase(ctx, reservation, terminateSessions); err != nil {
-			return false, err
-		}
+	switch kindOf(r) {
+	case KindRole:
+		reservation.Database = r.Role // A placeholder: DropRole requires a valid database name, but this role has no database.
+		return f.dropRole(ctx, server, reservation)
+	case KindImport:
+		return f.undoImport(ctx, server, reservation)
+	default:
+		return f.dropDatabase(ctx, server, reservation)
 	}
-	for _, login := range toDrop {
-		kept, err := server.DropRole(ctx, login)
+}
+
+// dropDatabase drops a database, its second login if it has one, and its owner role, with their registry rows.
+func (f *Finder) dropDatabase(ctx context.Context, server *postgresql.Instance, r postgresql.Reservation) (roleKept bool, err error) {
+	const terminateSessions = false // An open session means that the database is still in use.
+	if err := server.DropDatabase(ctx, r, terminateSessions); err != nil {
+		return false, err
+	}
+	for _, login := range r.Logins() { // One reservation for each role.
+		kept, err := f.dropRole(ctx, server, login)
 		if err != nil {
 			return false, err
 		}
-		if kept != nil {
-			roleKept = true
-			_, _ = fmt.Fprintln(f.Out, kept)
-		}
-	}
-	if r.Imported {
-		_, _ = fmt.Fprintf(f.Out, "Database %q and role %q stay, because the provider did not create them.\n", r.Database, r.Role)
-		return roleKept, server.Unregister(ctx, reservation)
+		roleKept = roleKept || kept
 	}
 	return roleKept, nil
+}
+
+// undoImport drops the second login of an imported database. The database and its owner role stay,
+// and lose only their registry rows.
+func (f *Finder) undoImport(ctx context.Context, server *postgresql.Instance, r postgresql.Reservation) (roleKept bool, err error) {
+	if r.Second != "" {
+		if roleKept, err = f.dropRole(ctx, server, r.SecondLogin()); err != nil {
+			return false, err
+		}
+	}
+	_, _ = fmt.Fprintf(f.Out, "Database %q and role %q stay, because the provider did not create them.\n", r.Database, r.Role)
+	return roleKept, server.Unregister(ctx, r)
+}
+
+// dropRole drops r.Role and its registry row. A role that owns objects or has privileges is kept and printed.
+func (f *Finder) dropRole(ctx context.Context, server *postgresql.Instance, r postgresql.Reservation) (roleKept bool, err error) {
+	kept, err := server.DropRole(ctx, r)
+	if err != nil {
+		return false, err
+	}
+	if kept != nil {
+		_, _ = fmt.Fprintln(f.Out, kept)
+	}
+	return kept != nil, nil
 }
 
 func (f *Finder) kvSecrets(ctx context.Context) ([]Item, error) {

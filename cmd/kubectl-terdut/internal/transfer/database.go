@@ -26,17 +26,24 @@ const (
 	// contentSQL selects examples of what makes a database not empty.
 	contentSQL = relationsSQL + ` AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S') UNION SELECT 'large objects' FROM pg_largeobject_metadata ORDER BY 1 LIMIT 3`
 
-	// Even an empty target has schemas, extensions, event triggers and functions. The restore must
-	// not create these "provided" objects again. objectsSQL is the FROM clause that lists such objects.
-	// Functions that the user's role owns are not provided. OIDs below 16384 are built in.
-	objectsSQL = `(SELECT tableoid, oid, true AS provided FROM pg_namespace
-		UNION ALL SELECT tableoid, oid, true FROM pg_extension
-		UNION ALL SELECT tableoid, oid, true FROM pg_event_trigger
-		UNION ALL SELECT tableoid, oid, NOT pg_has_role(proowner, 'USAGE') FROM pg_proc WHERE oid >= 16384) o, pg_identify_object(o.tableoid, o.oid, 0)`
-	// providedSQL runs in the target. It names the provided objects, such as "schema public".
-	providedSQL = `SELECT type || ' ' || identity FROM ` + objectsSQL + ` WHERE provided`
-	// catalogIDsSQL runs in the source. It converts the names in $1 to the IDs that pg_restore lists.
-	catalogIDsSQL = `SELECT o.tableoid || ' ' || o.oid FROM ` + objectsSQL + ` WHERE type || ' ' || identity = ANY ($1::text[])`
+	// Even an empty target has schemas, extensions, event triggers and functions. The restore must not
+	// create these "provided" objects again. OIDs differ between databases, so the copy matches by name:
+	//  1. providedSQL selects their names in the target, such as "schema public".
+	//  2. catalogIDsSQL converts these names ($1) to catalog IDs in the source.
+	//  3. pg_restore skips the entries of the dump that have these IDs.
+	providedSQL   = `SELECT name FROM (` + objectsSQL + `) objects WHERE provided`
+	catalogIDsSQL = `SELECT catalog_id FROM (` + objectsSQL + `) objects WHERE name = ANY ($1::text[])`
+	// objectsSQL selects the objects of these four kinds, except built-in functions (OIDs below 16384).
+	// The column provided matters only in the target. It is false for the user's own functions, so the
+	// restore skips only those of other roles, such as an administrator's.
+	objectsSQL = `SELECT id.type || ' ' || id.identity AS name, o.tableoid || ' ' || o.oid AS catalog_id, o.provided
+		FROM (
+			SELECT tableoid, oid, true AS provided FROM pg_namespace
+			UNION ALL SELECT tableoid, oid, true FROM pg_extension
+			UNION ALL SELECT tableoid, oid, true FROM pg_event_trigger
+			UNION ALL SELECT tableoid, oid, NOT pg_has_role(proowner, 'USAGE') FROM pg_proc WHERE oid >= 16384
+		) o
+		CROSS JOIN LATERAL pg_identify_object(o.tableoid, o.oid, 0) id`
 
 	// readOnlySQL selects the tables of extensions whose rows pg_dump includes, but which the user
 	// cannot write. An example is spatial_ref_sys of PostGIS.
