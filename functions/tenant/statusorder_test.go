@@ -10,7 +10,7 @@ import (
 )
 
 // TestStatusAfterConditions verifies that the status changes only after the conditions, with a
-// short TTL until then. See composite.KeepStatusWhileConditionsChange.
+// short TTL until then. See composite.Composition.ChangesConditions.
 func TestStatusAfterConditions(t *testing.T) {
 	before := func() map[string]any { return map[string]any{"phase": "previous"} }
 	for name, tc := range map[string]struct {

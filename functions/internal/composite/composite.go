@@ -44,7 +44,7 @@ type Composition struct {
 
 	// creating is true after ReportCreation.
 	creating bool
-	// statusPostponed is true if KeepStatusWhileConditionsChange has kept the previous status.
+	// statusPostponed is true after UsePreviousStatus.
 	statusPostponed bool
 }
 

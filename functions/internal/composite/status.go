@@ -8,29 +8,44 @@ import (
 )
 
 // Crossplane stores the result of a function in two writes: first the fields of the status, then the
-// conditions. It copies both to a claim in the same order. This file makes sure that no client reads a
-// new status together with old conditions, such as a new observedGeneration with an old Ready.
+// conditions. It copies both to a claim in the same order. Between the writes, a client could read a
+// new status with old conditions, such as a new observedGeneration with an old Ready.
+//
+// To prevent that, a call that changes conditions returns the previous status. The write of the
+// conditions causes another call, which returns the new status.
 
-// KeepStatusWhileConditionsChange keeps the previous status until the composite resource and its claim
-// have the new conditions. Their write causes another call, which then returns the new status.
+// KeepStatusWhileConditionsChange replaces c.Status with the previous status if c changes conditions.
 func (c *Composition) KeepStatusWhileConditionsChange(xr *structpb.Struct, subject Subject) {
-	current := statusOf(xr).ConditionedStatus
-	for _, desired := range c.Conditions {
-		// Crossplane does not copy conditions to a paused claim.
-		claimOutdated := !subject.claimPaused && desired.replaces(subject.claimStatus)
-		if desired.replaces(current) || claimOutdated {
-			c.Status, c.statusPostponed = PreviousStatus(xr, subject), true
-			return
-		}
+	if c.ChangesConditions(xr, subject) {
+		c.UsePreviousStatus(xr, subject)
 	}
 }
 
-// replaces reports whether a status has a different condition of the same type.
-func (c Condition) replaces(s xpv2.ConditionedStatus) bool {
-	current := s.GetCondition(xpv2.ConditionType(c.Type))
-	exists := current.Reason != ""
-	same := current.Status == c.Status && string(current.Reason) == c.Reason && current.Message == c.Message
-	return exists && !same
+// ChangesConditions reports whether c changes an existing condition of the composite resource or its
+// claim. A paused claim does not count, because Crossplane does not copy conditions to it.
+func (c *Composition) ChangesConditions(xr *structpb.Struct, subject Subject) bool {
+	changesComposite := changesAny(statusOf(xr).ConditionedStatus, c.Conditions)
+	changesClaim := !subject.claimPaused && changesAny(subject.claimStatus, c.Conditions)
+	return changesComposite || changesClaim
+}
+
+// changesAny reports whether a desired condition differs from the observed one of the same type. A
+// condition of a new type is not a change.
+func changesAny(observed xpv2.ConditionedStatus, desired []Condition) bool {
+	for _, want := range desired {
+		have := observed.GetCondition(xpv2.ConditionType(want.Type))
+		exists := have.Reason != ""
+		same := have.Status == want.Status && string(have.Reason) == want.Reason && have.Message == want.Message
+		if exists && !same {
+			return true
+		}
+	}
+	return false
+}
+
+// UsePreviousStatus sets c.Status to the previous status, and postpones the new one to a later call.
+func (c *Composition) UsePreviousStatus(xr *structpb.Struct, subject Subject) {
+	c.Status, c.statusPostponed = PreviousStatus(xr, subject), true
 }
 
 // PreviousStatus returns the status that an earlier call wrote, without Crossplane's own fields.
@@ -39,39 +54,43 @@ func PreviousStatus(xr *structpb.Struct, subject Subject) map[string]any {
 	for _, name := range []string{"conditions", "crossplane", "claimConditionTypes", "connectionDetails"} {
 		delete(out, name)
 	}
-	// Drop a generation that would wrongly say that the latest spec of the claim was processed.
+	// Drop the generation if it says that the claim's latest spec was processed, although Crossplane
+	// has not copied that spec to the composite resource yet.
 	if g, ok := out["observedGeneration"].(float64); ok && subject.ReportableGeneration(int64(g)) == 0 {
 		delete(out, "observedGeneration")
 	}
 	return out
 }
 
-// ObservedGeneration returns status.observedGeneration. That is the generation of the subject: the
-// claim, or else the composite resource. The previous value stays in two cases:
-//
-//   - Crossplane has not copied the claim's latest spec to the composite resource yet.
-//   - The new spec is not ready, but the condition Ready is still True from the previous spec.
+// ObservedGeneration returns the value for status.observedGeneration. Normally that is the generation
+// of the subject: the claim, or else the composite resource. Ready is the result of this call.
 func ObservedGeneration(xr *structpb.Struct, subject Subject, ready bool) int64 {
-	s := statusOf(xr)
+	status := statusOf(xr)
+	previous := status.ObservedGeneration
 	if subject.ClaimDiffers {
-		return subject.ReportableGeneration(s.ObservedGeneration)
+		// Crossplane has not copied the claim's latest spec to the composite resource yet. Keep the
+		// previous value, or return 0 if that value says that the latest spec was processed.
+		return subject.ReportableGeneration(previous)
 	}
-	saysReady := func(status xpv2.ConditionedStatus) bool {
-		return status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
-	}
-	readyIsOutdated := !ready && (saysReady(s.ConditionedStatus) || saysReady(subject.claimStatus))
-	if readyIsOutdated && s.ObservedGeneration > 0 {
-		// The previous value can be too high after a restore from a backup, which resets the generation.
-		return min(s.ObservedGeneration, subject.Generation)
+	stillReportsReady := reportsReady(status.ConditionedStatus) || reportsReady(subject.claimStatus)
+	if !ready && stillReportsReady && previous > 0 {
+		// Keep the previous value until Ready is False, or clients would think that the new spec is ready.
+		// The limit is for a restore from a backup, which resets the generation but not the status.
+		return min(previous, subject.Generation)
 	}
 	return subject.Generation
 }
 
-// requireResourceVersion makes the write of the status fail if the composite resource has changed since
-// Crossplane read it from its cache. Crossplane then reconciles again, without an error.
+func reportsReady(status xpv2.ConditionedStatus) bool {
+	return status.GetCondition(xpv2.TypeReady).Status == corev1.ConditionTrue
+}
+
+// requireResourceVersion copies the resourceVersion of the observed composite resource to the desired
+// one. The write of the status then fails if Crossplane has read an outdated object from its cache,
+// and Crossplane reconciles again without an error.
 //
-// Crossplane applies the desired status together with the conditions from its cache. So a stale cache
-// would set Ready back to False.
+// This is needed because that write includes the conditions from the cache. An outdated Ready=False
+// would overwrite a newer Ready=True.
 func requireResourceVersion(observed, desired *structpb.Struct) {
 	if version := Pick(field(observed, "metadata").GetStructValue(), "resourceVersion"); len(version.GetFields()) > 0 {
 		desired.Fields["metadata"] = structpb.NewStructValue(version)

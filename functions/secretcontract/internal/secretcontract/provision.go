@@ -23,9 +23,10 @@ import (
 // It never changes an existing Secret. External Secrets takes over Secrets without an owner, so the
 // provision starts only after the contract's SecretCheck has verified that no Secret has this name.
 type provision struct {
-	spec         *v1alpha1.Provision
+	spec     *v1alpha1.Provision
+	delivery *delivery.Delivery
+	// requiredKeys are the names in the contract's spec.requiredKeys. They include all provisioned keys.
 	requiredKeys []string
-	delivery     *delivery.Delivery
 }
 
 // newProvision returns the provision of a contract, or nil if it has none.
@@ -39,11 +40,6 @@ func newProvision(b *composite.Builder, spec v1alpha1.SecretContractSpec) *provi
 	d.Path = names.ContractPath(b.Subject.Namespace, ptr.Deref(spec.Provision.Path, b.Subject.Name))
 	d.Secret = spec.SecretRef.Name
 	d.ConflictAdvice = "create the contract again with the name of another Secret."
-	// If the ExternalSecret writes a Secret with another name, treat it as missing. Then compose waits
-	// until the SecretCheck has verified that the name in the spec is free.
-	if es := d.ExternalSecret; es.Spec.Target.Name != d.Secret {
-		es.Exists, es.Conditions = false, composite.Conditions{}
-	}
 	p := &provision{spec: spec.Provision, delivery: d}
 	for _, key := range spec.RequiredKeys {
 		p.requiredKeys = append(p.requiredKeys, key.Name)
@@ -96,12 +92,20 @@ func nameStateOf(c *check) nameState {
 	return nameUnknown
 }
 
-// compose composes the BaoSecret and then the ExternalSecret. Resources that exist stay composed.
-// It returns the condition Provisioned.
+// hasExternalSecret reports whether the ExternalSecret exists and writes the Secret that the spec names.
+func (p *provision) hasExternalSecret() bool {
+	es := p.delivery.ExternalSecret
+	return es.Exists && es.Spec.Target.Name == p.delivery.Secret
+}
+
+// compose composes the BaoSecret and then the ExternalSecret. It returns the condition Provisioned.
+//
+// Resources that exist stay composed, except an ExternalSecret that writes a Secret with another name.
+// That one must pass the same checks as a new one. If it does not, Crossplane deletes it.
 func (p *provision) compose(secretName nameState) composite.Condition {
 	const ct = v1alpha1.TypeProvisioned
 	d := p.delivery
-	started := secretName == nameUsable || d.BaoSecret.Exists || d.ExternalSecret.Exists
+	started := secretName == nameUsable || d.BaoSecret.Exists || p.hasExternalSecret()
 	if started {
 		p.composeBaoSecret()
 	}
@@ -109,20 +113,22 @@ func (p *provision) compose(secretName nameState) composite.Condition {
 	// A BaoSecret is ready only if this contract owns the KV secret. Before that, a shared store could
 	// deliver the values of another owner.
 	canDeliver := secretName == nameUsable && d.BaoSecret.Ready() && storeKnown
-	if d.ExternalSecret.Exists || canDeliver {
+	if p.hasExternalSecret() || canDeliver {
 		d.ComposeExternalSecret(store, d.KV().KVVersion, nil)
 	}
 
 	const waiting = "The Secret is delivered after its data is stored in OpenBao."
 	stored := d.StoredCondition(ct, waiting)
 	switch {
-	case secretName == nameTaken && !d.ExternalSecret.Exists:
+	case secretName == nameTaken && !p.hasExternalSecret():
 		return composite.False(ct, v1alpha1.ReasonConflict, "Secret %q exists and does not belong to this contract: %s", d.Secret, d.ConflictAdvice)
 	case !started:
 		return composite.Waiting(ct, "The Secret is created after the SecretCheck has verified that no Secret has this name.")
 	case stored.Status != corev1.ConditionTrue:
 		return stored
-	case d.ExternalSecret.Exists && d.ExternalSecret.Conditions.None():
+	case !p.hasExternalSecret():
+		return composite.Waiting(ct, waiting)
+	case d.ExternalSecret.Conditions.None():
 		return composite.Waiting(ct, "External Secrets has not processed the current spec of %s yet.", d.ExternalSecret)
 	}
 	return d.DeliveredCondition(ct, waiting)
@@ -136,6 +142,8 @@ func (p *provision) composeBaoSecret() {
 	for _, k := range p.spec.Keys {
 		parameters.Data = append(parameters.Data, openbaov1alpha1.DataItem{Key: k.Name, Value: k.Value, Generate: k.Generate})
 	}
+	// The function owns all required keys, not only the provisioned ones. So the BaoSecret is not up to
+	// date while it still has a required key that was removed from spec.provision.keys.
 	p.delivery.ComposeBaoSecret(parameters, p.requiredKeys)
 }
 

@@ -89,8 +89,8 @@ func (t *tenant) loginVerified() composite.Condition {
 	return c
 }
 
-// inProgress reports whether a condition only says that a step waits for an earlier one.
-func inProgress(c composite.Condition) bool {
+// onlyWaits reports whether a condition only says that a step waits for an earlier one.
+func onlyWaits(c composite.Condition) bool {
 	return slices.Contains([]xpv2.ConditionReason{
 		v1alpha1.ReasonWaiting, xpv2.ReasonCreating, postgresqlv1alpha1.ReasonPending,
 		postgresqlv1alpha1.ReasonCredentialNotReady, postgresqlv1alpha1.ReasonDatabaseNotReady, postgresqlv1alpha1.ReasonSecretNotReady,

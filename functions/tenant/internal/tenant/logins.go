@@ -181,7 +181,7 @@ func (l *additionalLogin) condition() composite.Condition {
 		l.pgLogin.Condition(ct, postgresqlv1alpha1.TypeRoleReady, xpv2.TypeSynced, postgresqlv1alpha1.TypeLoginVerified, xpv2.TypeReady),
 		c.DeliveredCondition(ct, messageNoLogins),
 	}
-	failure := composite.Cause(slices.DeleteFunc(steps, inProgress), userActionReasons...)
+	failure := composite.Cause(slices.DeleteFunc(steps, onlyWaits), userActionReasons...)
 	if failure.Status == corev1.ConditionTrue { // No step has failed.
 		return composite.Waiting(ct, messageNoLogins)
 	}

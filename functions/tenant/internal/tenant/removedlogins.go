@@ -22,7 +22,12 @@ import (
 //
 // Crossplane deletes a resource that is not composed. But the provider then keeps the role or the
 // KV secret, unless the resource has the removal mark: AnnotationRemoved and the policy Delete. So a
-// resource stays composed until it has the mark, and a PGLogin also until its access is revoked.
+// removal takes these steps:
+//
+//  1. The PGLogin and the BaoSecret stay composed, and get the mark.
+//  2. The provider sees the mark on the PGLogin and revokes the access. It confirms that with the
+//     reason Deleting in the condition Ready, although the PGLogin is not being deleted yet.
+//  3. The function stops composing them: the BaoSecret after step 1, the PGLogin after step 2.
 func (t *tenant) composeRemovedLogins() (revoking []string) {
 	for _, login := range t.removedLogins(prefixLogin) {
 		pgLogin := composite.Get[untypedSpec, struct{}](t.Builder, prefixLogin+login, postgresqlv1alpha1.PGLoginGroupVersionKind)

@@ -59,32 +59,43 @@ type rotationPlan struct {
 }
 
 // planRotation returns new values if a rotation starts now, and otherwise the current ones. Three
-// fields of spec.rotation can make a rotation due: leakedAt, trigger and every.
+// fields of spec.rotation can make a rotation due. In order of priority: leakedAt, trigger and every.
 func (c *credential) planRotation(role roleResource) rotationPlan {
 	last := c.lastRotation()
-	if every := c.rotationSpec.Every; every != nil {
-		last.MaxAge = &metav1.Duration{Duration: every.Duration + overdueAfter}
+	next := openbaov1alpha1.Rotation{Trigger: cmp.Or(c.rotationSpec.Trigger, last.Trigger), LeakedAt: c.lastLeak(), MaxAge: c.maxAge()}
+	if newLeak := commonv1alpha1.Later(next.LeakedAt, last.LeakedAt); newLeak {
+		return rotationPlan{username: c.usernameAfterLeak(), rotation: next} // It never waits.
 	}
-	unchanged := rotationPlan{username: c.storedUsername(), rotation: last}
-	next := openbaov1alpha1.Rotation{Trigger: cmp.Or(c.rotationSpec.Trigger, last.Trigger), LeakedAt: c.lastLeak(), MaxAge: last.MaxAge}
-	newLeak := commonv1alpha1.Later(next.LeakedAt, last.LeakedAt)
-	scheduled := c.rotationTime()
 
-	switch {
-	case newLeak: // The replacement of a leaked password never waits.
-		return rotationPlan{username: c.nextUsername(newLeak), rotation: next}
+	var waitMessage string
+	switch scheduled := c.rotationTime(); {
 	case next.Trigger != last.Trigger:
-		unchanged.waitMessage = c.rotationWaitMessage(role)
+		waitMessage = c.rotationWaitMessage(role)
 	case !scheduled.IsZero() && !scheduled.After(c.tenant.Now):
 		next.ScheduledTime = &metav1.Time{Time: scheduled}
-		unchanged.waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.Ready()), c.rotationWaitMessage(role))
-	default:
-		return unchanged // No rotation is due.
+		waitMessage = cmp.Or(c.automaticRotationWaitMessage(role.Ready()), c.rotationWaitMessage(role))
+	default: // No rotation is due.
+		return rotationPlan{username: c.storedUsername(), rotation: c.currentRotation()}
 	}
-	if unchanged.waitMessage != "" {
-		return unchanged // A rotation is due, but must wait.
+	if waitMessage != "" {
+		return rotationPlan{username: c.storedUsername(), rotation: c.currentRotation(), waitMessage: waitMessage}
 	}
-	return rotationPlan{username: c.nextUsername(newLeak), rotation: next}
+	return rotationPlan{username: c.usernameAfterRotation(), rotation: next}
+}
+
+// currentRotation returns the rotation for a BaoSecret that keeps its password.
+func (c *credential) currentRotation() openbaov1alpha1.Rotation {
+	last := c.lastRotation()
+	return openbaov1alpha1.Rotation{Trigger: last.Trigger, ScheduledTime: last.ScheduledTime, LeakedAt: last.LeakedAt, MaxAge: c.maxAge()}
+}
+
+// maxAge returns the age at which the provider reports the password as overdue, or nil without a
+// schedule. A change of it does not start a rotation.
+func (c *credential) maxAge() *metav1.Duration {
+	if c.rotationSpec.Every == nil {
+		return nil
+	}
+	return &metav1.Duration{Duration: c.rotationSpec.Every.Duration + overdueAfter}
 }
 
 // storedUsername returns the user name that the BaoSecret has without a new rotation. An import
@@ -113,23 +124,34 @@ func (c *credential) rotationWaitMessage(role roleResource) string {
 	return ""
 }
 
-// nextUsername returns the role that gets the new password.
-//
-// The stored and the active role differ only during a rotation: in one from A to B, the BaoSecret
-// already stores B while the provider still reports A as active. After a leak, B then gets another
-// new password. That is safe, because the provider first revokes both roles.
-func (c *credential) nextUsername(newLeak bool) string {
-	stored := c.storedUsername()
-	active := c.roleOf(cmp.Or(c.roleStatus.Login, stored))
+// activeRole returns the role that the provider reports as the current login, or else the stored user
+// name. The two differ only during a rotation or an import. For example, in a rotation from A to B, the
+// BaoSecret already stores B while A is still active.
+func (c *credential) activeRole() string {
+	return c.roleOf(cmp.Or(c.roleStatus.Login, c.storedUsername()))
+}
+
+// usernameAfterRotation returns the role that gets the password of a triggered or automatic rotation.
+func (c *credential) usernameAfterRotation() string {
+	return c.nextUsername(c.storedUsername()) // The stored password must keep working during the overlap.
+}
+
+// usernameAfterLeak returns the role that gets the new password after a leak. A leak can interrupt a
+// rotation from A to B. Then A is still in use, so B gets another new password. That is safe, because
+// the provider first revokes both roles.
+func (c *credential) usernameAfterLeak() string {
+	return c.nextUsername(c.activeRole())
+}
+
+// nextUsername returns the role that gets a new password. Normally that is the one that is not in use.
+func (c *credential) nextUsername(roleInUse string) string {
 	switch {
 	case !c.BaoSecret.Exists:
-		return stored // This is the first password.
+		return c.storedUsername() // This is the first password.
 	case c.rotatesInPlace():
-		return active
-	case newLeak:
-		return c.otherRole(active)
+		return c.activeRole()
 	}
-	return c.otherRole(stored)
+	return c.otherRole(roleInUse)
 }
 
 // rotatesInPlace reports whether the user name stays: the overlap is 0, or the password is lost.
@@ -148,14 +170,21 @@ func (c *credential) lastRotation() openbaov1alpha1.Rotation {
 	return openbaov1alpha1.Rotation{Trigger: kv.RotationTrigger, ScheduledTime: kv.RotationScheduledTime, LeakedAt: kv.RotationLeakedAt}
 }
 
-// lastLeak returns the time of the last leak that the user has reported, or nil. The provider and the
-// BaoSecret remember it, so it stays if GitOps removes or reverts spec.rotation.leakedAt.
+// lastLeak returns the time of the last leak that the user has reported, or nil. Three fields have
+// this time, one for each stage of a leak:
+//
+//	rotationSpec.LeakedAt    the user has reported it
+//	lastRotation().LeakedAt  the BaoSecret replaces the password, or has replaced it
+//	roleStatus.LeakedAt      the provider has revoked both roles
+//
+// The latest time counts, so a leak stays known if GitOps removes or reverts spec.rotation.leakedAt.
 func (c *credential) lastLeak() *metav1.Time {
-	remembered := commonv1alpha1.Latest(c.roleStatus.LeakedAt, c.lastRotation().LeakedAt)
+	reported, replaced, revoked := c.rotationSpec.LeakedAt, c.lastRotation().LeakedAt, c.roleStatus.LeakedAt
+	handled := commonv1alpha1.Latest(revoked, replaced)
 	if c.specLeakIsInFuture() {
-		return remembered
+		return handled
 	}
-	return commonv1alpha1.Latest(c.rotationSpec.LeakedAt, remembered)
+	return commonv1alpha1.Latest(reported, handled)
 }
 
 func (c *credential) specLeakIsInFuture() bool {

@@ -21,11 +21,13 @@ func (t *tenant) report(loginsReady composite.Condition) *composite.Composition 
 	if len(t.logins) > 0 || composite.HasCondition(t.Composite, v1alpha1.TypeLoginsReady) {
 		conditions = append(conditions, loginsReady)
 	}
+	// A Tenant is in progress until each of its Secrets has worked once, unless a step has failed.
+	inProgress := !ready && t.hasUnverifiedSecret() && !slices.ContainsFunc(conditions, failed)
 	out := &composite.Composition{
 		Resources:    t.Resources,
 		Conditions:   append(conditions, composite.Availability(ready, cause)),
 		Ready:        ready,
-		InProgress:   !ready && t.awaitsFirstLogin() && !slices.ContainsFunc(conditions, failed),
+		InProgress:   inProgress,
 		Requirements: t.Requirements,
 	}
 	for _, p := range status.PreviousLogins() {
@@ -33,7 +35,7 @@ func (t *tenant) report(loginsReady composite.Condition) *composite.Composition 
 			out.Warnings = append(out.Warnings, composite.Warning{Reason: "PreviousLoginInUse", Message: p.Summary()})
 		}
 	}
-	if out.IsCreating(t.Input) { // A new Tenant that has been InProgress since its first call.
+	if out.IsCreating(t.Input) { // The Tenant is new, has always been in progress, and has not stalled.
 		t.setCreationStatus(out, status)
 	} else {
 		t.setFullStatus(out, status)
@@ -52,30 +54,27 @@ func (t *tenant) phaseAndCause(ownerConditions []composite.Condition, loginsRead
 	return phase, cause
 }
 
-// setFullStatus sets out.Status to the new status, or to the previous one while conditions change.
+// setFullStatus sets out.Status for a Tenant whose creation has ended.
 //
 // Crossplane writes the status first and the conditions in a second update, so a client could read a
-// new status with old conditions. Therefore the new status waits for the next call.
+// new status with old conditions. Therefore a call that changes conditions keeps the previous status,
+// and the next call returns the new one.
 func (t *tenant) setFullStatus(out *composite.Composition, status *v1alpha1.TenantStatus) {
 	xr := t.Composite
-	// 1. Build the new status. The generation goes into the map, because the struct would omit the
-	// value 0, by which ObservedGeneration says that the status is outdated.
-	out.Status = t.Encode(status).AsMap()
-	out.Status["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, out.Ready)
-
-	// 2. Use the previous status instead if conditions change. The exception is a Tenant that becomes
-	// Ready, because clients that wait for Ready read the status next.
+	// A Tenant that becomes Ready gets the new status at once: clients that wait for Ready read it next.
 	becomesReady := out.Ready && composite.ReportsNotReady(xr)
-	if !becomesReady {
-		out.KeepStatusWhileConditionsChange(xr, t.Subject)
+	if out.ChangesConditions(xr, t.Subject) && !becomesReady {
+		out.UsePreviousStatus(xr, t.Subject)
+		// Never postpone the policy Delete: a previous Retain would hide a risk of data loss.
+		if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
+			out.Status["deletionPolicy"] = string(commonv1alpha1.DeletionDelete)
+		}
+	} else {
+		out.Status = t.Encode(status).AsMap()
+		// Set it in the map, because 0 means "outdated" and omitempty would drop it from the struct.
+		out.Status["observedGeneration"] = composite.ObservedGeneration(xr, t.Subject, out.Ready)
 	}
-
-	// 3. Add to either status what must not wait: the end of the creation, and the policy Delete.
-	// A previous status with Retain would hide a risk of data loss.
-	out.EndCreation(xr)
-	if status.DeletionPolicy == commonv1alpha1.DeletionDelete {
-		out.Status["deletionPolicy"] = string(status.DeletionPolicy)
-	}
+	out.EndCreation(xr) // Adds observedGeneration to Crossplane's conditions if the creation left it out.
 }
 
 // setCreationStatus sets a short out.Status and constant conditions, because each update of a new
@@ -89,14 +88,15 @@ func (t *tenant) setCreationStatus(out *composite.Composition, s *v1alpha1.Tenan
 	out.ReportCreation(t.Composite) // Replaces the conditions.
 }
 
-// awaitsFirstLogin reports whether the Tenant has a Secret that was never delivered and verified.
-func (t *tenant) awaitsFirstLogin() bool {
+// hasUnverifiedSecret reports whether the Tenant has a Secret that was never delivered and verified.
+func (t *tenant) hasUnverifiedSecret() bool {
 	ownerIsNew := !t.credential.Written() || t.database.Status.AtProvider.LoginVerifiedTime == nil
 	loginIsNew := func(l *additionalLogin) bool { return l.credential.roleStatus.LoginVerifiedTime == nil && !l.expired() }
 	return ownerIsNew || slices.ContainsFunc(t.logins, loginIsNew)
 }
 
-func failed(c composite.Condition) bool { return c.Status != corev1.ConditionTrue && !inProgress(c) }
+// failed reports whether a step has failed, and does not just wait for an earlier one.
+func failed(c composite.Condition) bool { return c.Status != corev1.ConditionTrue && !onlyWaits(c) }
 
 func (t *tenant) status(phase v1alpha1.TenantPhase) *v1alpha1.TenantStatus {
 	c, observed := t.credential, t.database.Status.AtProvider
