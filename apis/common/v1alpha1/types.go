@@ -112,6 +112,9 @@ const (
 )
 
 // An AdoptionTarget is an administrator's permission to take over existing external resources.
+// To selects one of two modes:
+//   - With To, it applies to one external resource. From is the UID of its recorded owner, or Unregistered.
+//   - Without To, it applies to all. From is Retained, ControlPlane/UID, Original/TIME or Server/ID.
 type AdoptionTarget struct {
 	// From is the UID of the recorded owner of one external resource, or Unregistered if it has none.
 	// For all external resources, it is Retained or ControlPlane/UID. PostgreSQL also has Original/TIME
@@ -131,22 +134,18 @@ type AdoptionTarget struct {
 	Recreate bool `json:"recreate,omitempty"`
 }
 
-// source returns From of an adoption for all external resources, and "" for other adoptions.
-func (a AdoptionTarget) source() string {
-	if a.To != "" {
-		return ""
-	}
-	return a.From
-}
+func (a AdoptionTarget) target() AdoptionTarget { return a }
 
-// Adopted returns what follows the prefix in each From, for example the UIDs after "ControlPlane/".
-func Adopted[A interface{ source() string }](adoptions []A, prefix string) (values []string) {
+// Adopted returns the suffix of each From that has the prefix, for example the UIDs after "ControlPlane/".
+// It only reads the adoptions for all external resources. A is a type that embeds AdoptionTarget.
+func Adopted[A interface{ target() AdoptionTarget }](adoptions []A, prefix string) (suffixes []string) {
 	for _, a := range adoptions {
-		if value, ok := strings.CutPrefix(a.source(), prefix); ok {
-			values = append(values, value)
+		appliesToAll := a.target().To == ""
+		if suffix, ok := strings.CutPrefix(a.target().From, prefix); ok && appliesToAll {
+			suffixes = append(suffixes, suffix)
 		}
 	}
-	return values
+	return suffixes
 }
 
 // A NamespacesFrom says which namespaces can use a provider config, as the Gateway API's

@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
+
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 
 	"github.com/ryuvia/provider-terdut/apis/postgresql/v1alpha1"
 	"github.com/ryuvia/provider-terdut/internal/clients/postgresql"
@@ -21,6 +22,8 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.PGDatabase) (managed
 	return managed.ExternalCreation{ConnectionDetails: e.connectionDetails(mg)}, e.act(ctx, mg, e.facts)
 }
 
+// Update acts and then observes. It repeats both once if that Observe finds access that must end,
+// for example the previous login of a rotation whose new credential was just delivered.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalUpdate, error) {
 	act := func() error { return e.act(ctx, mg, e.facts) } // Each Observe in role.Update replaces e.facts.
 	mustActAgain := func() bool { return e.facts.MustEndAccess(mg) }
@@ -48,8 +51,10 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 	if err := e.revoke(ctx, mg, f); err != nil {
 		return e.failStep(mg, v1alpha1.TypeRoleReady, err)
 	}
-	if row := f.Server.DatabaseRow; row != nil && row.Owner != f.Reservation.Owner {
-		// The new Tenant may list fewer logins. Observe disables the others only when Ready changes to True.
+	isBeingAdopted := f.Server.DatabaseRow != nil && f.Server.DatabaseRow.Owner != f.Reservation.Owner
+	if isBeingAdopted {
+		// Set Ready to False so that Observe revokes the logins that the new Tenant does not list.
+		// It only does that when Ready changes to True.
 		setup.Mark(mg, setup.NotReady(v1alpha1.ReasonPending, "the database is being adopted"))
 	}
 	if f.Server, err = e.instance.Reserve(ctx, f.Reservation); err != nil {
@@ -75,16 +80,18 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts)
 		return e.failStep(mg, v1alpha1.TypeDatabaseReady, err)
 	}
 	setup.Mark(mg, role.Passed(v1alpha1.TypeDatabaseReady))
-	if e.extensionError, err = e.reportExtensions(mg, f, content.Extensions); err != nil {
+	if err := extensionFailure(mg, f, content.Extensions); err != nil {
 		return e.failStep(mg, v1alpha1.TypeExtensionsReady, err)
 	}
+	e.unavailable = joinErrors(content.Extensions) // Any remaining error is that of an unavailable extension.
+	setup.Report(mg, e.Recorder, extensionsReady(e.unavailable))
 	// Read the OID of the database for the status. If the database is ever lost, the OID shows that it existed.
 	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil {
 		return e.fail(mg, err)
 	}
 	e.reportServer(mg, f.Server)
 	if f.Credential.Issued() && isCreated(f.Server) { // The steps above have verified everything, so Observe need not log in again.
-		v := &role.Verification{Unavailable: e.extensionError}
+		v := &role.Verification{Unavailable: e.unavailable}
 		for _, x := range content.Extensions {
 			v.Extensions = append(v.Extensions, v1alpha1.ExtensionObservation{Name: x.Name, Version: x.Version, Schema: x.Schema})
 		}
@@ -112,7 +119,7 @@ func (e *external) applyOwnerRole(ctx context.Context, mg *v1alpha1.PGDatabase, 
 		return err
 	}
 	spec := f.RoleSpec(mg, e.Names.Role)
-	if spec.Password, err = f.InitialPassword(ctx, e.Names.Role); err != nil {
+	if spec.Password, err = f.PasswordToSet(ctx, e.Names.Role); err != nil {
 		return err
 	}
 	return e.instance.EnsureRole(ctx, f.Reservation, spec)
@@ -131,26 +138,33 @@ func (e *external) applyPasswordAndContent(ctx context.Context, mg *v1alpha1.PGD
 	return content, err
 }
 
-// reportExtensions sets ExtensionsReady, or returns err if the update has failed. An extension that the
-// server does not offer does not fail the update: its error is returned as unavailable.
-func (e *external) reportExtensions(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) (unavailable, err error) {
+// extensionFailure returns an error if the extensions fail the update. An extension that is only
+// unavailable on the server does not.
+func extensionFailure(mg *v1alpha1.PGDatabase, f *facts, results []postgresql.ExtensionResult) error {
 	if !f.Credential.Issued() && len(extensionSpecs(mg)) > 0 {
-		return nil, f.Credential.Missing
+		return f.Credential.Missing
 	}
+	for _, r := range results {
+		if r.Err != nil && !errors.Is(r.Err, postgresql.ErrExtensionUnavailable) {
+			return connect.WithReason(joinErrors(results), v1alpha1.ReasonExtensionFailed) // An SQLSTATE can have a more precise reason.
+		}
+	}
+	return nil
+}
+
+func joinErrors(results []postgresql.ExtensionResult) error {
 	var errs []error
 	for _, r := range results {
 		errs = append(errs, r.Err)
 	}
-	if slices.ContainsFunc(errs, func(err error) bool { return err != nil && !errors.Is(err, postgresql.ErrExtensionUnavailable) }) {
-		return nil, connect.WithReason(errors.Join(errs...), v1alpha1.ReasonExtensionFailed) // An SQLSTATE can have a more precise reason.
-	}
-	c := role.Passed(v1alpha1.TypeExtensionsReady)
-	unavailable = errors.Join(errs...)
+	return errors.Join(errs...)
+}
+
+func extensionsReady(unavailable error) xpv2.Condition {
 	if unavailable != nil {
-		c = role.Failed(c.Type, v1alpha1.ReasonExtensionUnavailable, unavailable.Error())
+		return role.Failed(v1alpha1.TypeExtensionsReady, v1alpha1.ReasonExtensionUnavailable, unavailable.Error())
 	}
-	setup.Report(mg, e.Recorder, c)
-	return unavailable, nil
+	return role.Passed(v1alpha1.TypeExtensionsReady)
 }
 
 // Delete drops the database and then its roles. The client checks the owner again before each drop.

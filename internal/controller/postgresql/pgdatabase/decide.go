@@ -26,8 +26,8 @@ import (
 // This file has three parts, all without side effects: the plan, the preflight checks that can block
 // it, and the conversion of the spec for the PostgreSQL client.
 
-// decide compares the facts with the spec. Observe can call it twice. The first call has no f.Verification,
-// and may return a plan that only requests one. Observe then logs in, and the second call has the result.
+// decide compares the facts with the spec. Observe can call it several times. The first call has no
+// f.Verification, and may only request one. Observe then logs in, and the next call has the result.
 func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
 	switch err := preflightError(mg, f, cfg); {
 	case err != nil:
@@ -54,7 +54,7 @@ func decide(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *rol
 // decideForCreated returns the plan for a database that exists.
 func decideForCreated(mg *v1alpha1.PGDatabase, f *facts, cfg *connect.PostgresConfig) *role.Plan {
 	p := role.Decide(mg, &f.Facts, drift(mg, f, cfg))
-	if p.Verify { // The second call decides.
+	if p.Verify { // The next call decides.
 		return p
 	}
 	// The function drift omits settings, because any drift prevents the verification, which a rotation

@@ -51,44 +51,66 @@ func (e *external) checkImport(ctx context.Context, mg *v1alpha1.PGDatabase, f *
 	return nil
 }
 
-// protectOldPassword removes a credential from f that would replace the old password. It returns the next
-// status.atProvider.import, which tells the composite which first credential to issue:
-//   - none (nil), if the owner role already has a safe credential;
-//   - a new password for the second login, if there is no import.passwordFrom;
-//   - the password in import.passwordFrom for the owner role, if it works. If not, f.Blocked is set.
-func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) (*v1alpha1.ImportObservation, error) {
-	options, owner := ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{}), e.Names.Role
-	logIn := func(password string) error {
-		return e.instance.LogIn(ctx, postgresql.Credential{Username: owner, Password: password}, e.Names.Database)
+// protectOldPassword removes a credential from f that would replace the old password. It also updates
+// status.atProvider.import, in which the PGDatabase requests a first credential from its composite.
+func (e *external) protectOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
+	if ownerHasCredential := f.Credential.Login == e.Names.Role; !ownerHasCredential {
+		return e.requestFirstCredential(ctx, mg, f)
 	}
-	if f.Credential.Login == owner { // It must have the old password, unless the spec revokes that.
-		password, err := f.Credential.Read(ctx)
-		if err == nil && !options.RevokeOldPassword {
-			err = logIn(password)
-		}
-		if err == nil {
-			return nil, nil // The credential is safe.
-		}
-		if wouldReplace := errors.Is(err, postgresql.ErrPasswordRejected); !wouldReplace {
-			return nil, err
-		}
+	wouldReplace, err := e.wouldReplaceOldPassword(ctx, mg, f.Credential)
+	if wouldReplace {
 		f.Credential = &role.Credential{Missing: role.Errorf(v1alpha1.ReasonCredentialNotReady,
-			"imported role %q keeps its old password: provide that password, or one for a second login, or set import.revokeOldPassword", owner)}
+			"imported role %q keeps its old password: provide that password, or one for a second login, or set import.revokeOldPassword", e.Names.Role)}
+		return e.requestFirstCredential(ctx, mg, f)
 	}
-	ref := options.PasswordFrom
-	if ref == nil {
-		return &v1alpha1.ImportObservation{Username: cmp.Or(e.Names.Second, owner)}, nil
+	mg.Status.AtProvider.Import = nil // The owner role has a credential, so the request ends, also if its check has failed.
+	return err
+}
+
+// wouldReplaceOldPassword reports whether the server rejects a credential of the owner role, which
+// then does not have the old password. With import.revokeOldPassword, any password is allowed.
+func (e *external) wouldReplaceOldPassword(ctx context.Context, mg *v1alpha1.PGDatabase, cred *role.Credential) (bool, error) {
+	password, err := cred.Read(ctx)
+	if err != nil {
+		return false, err
+	}
+	if importOptions(mg).RevokeOldPassword {
+		return false, nil
+	}
+	err = e.logInAsOwner(ctx, password)
+	if errors.Is(err, postgresql.ErrPasswordRejected) {
+		return true, nil
+	}
+	return false, err
+}
+
+// requestFirstCredential sets status.atProvider.import. If import.passwordFrom does not work or cannot
+// be checked, the status stays as it is.
+func (e *external) requestFirstCredential(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts) error {
+	ref, owner := importOptions(mg).PasswordFrom, e.Names.Role
+	if ref == nil { // Request a new password, for the second login if there is one.
+		mg.Status.AtProvider.Import = &v1alpha1.ImportObservation{Username: cmp.Or(e.Names.Second, owner)}
+		return nil
 	}
 	values, _, err := e.Secrets.Read(ctx, types.NamespacedName{Namespace: mg.GetNamespace(), Name: ref.Name}, ref.Key)
 	if err == nil {
-		err = logIn(values[0])
+		err = e.logInAsOwner(ctx, values[0])
 	}
 	if _, missing := errors.AsType[*connect.MissingSecretError](err); missing || errors.Is(err, postgresql.ErrLoginRejected) {
 		f.Blocked = role.Errorf(v1alpha1.ReasonImportRefused, "import.passwordFrom must have the current password of role %q: %s", owner, err.Error())
-		return mg.Status.AtProvider.Import, nil
+		return nil
 	}
 	if err != nil {
-		return mg.Status.AtProvider.Import, err
+		return err
 	}
-	return &v1alpha1.ImportObservation{Username: owner, PasswordFrom: ref}, nil
+	mg.Status.AtProvider.Import = &v1alpha1.ImportObservation{Username: owner, PasswordFrom: ref} // Request the old password.
+	return nil
+}
+
+func (e *external) logInAsOwner(ctx context.Context, password string) error {
+	return e.instance.LogIn(ctx, postgresql.Credential{Username: e.Names.Role, Password: password}, e.Names.Database)
+}
+
+func importOptions(mg *v1alpha1.PGDatabase) v1alpha1.Import {
+	return ptr.Deref(mg.Spec.ForProvider.Import, v1alpha1.Import{})
 }

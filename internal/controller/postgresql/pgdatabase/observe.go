@@ -51,19 +51,23 @@ func (e *external) Observe(ctx context.Context, mg *v1alpha1.PGDatabase) (manage
 	return e.reportPlan(mg, f, plan), nil
 }
 
-// disableUnlistedBeforeReady ends the logins that the Tenant does not list, if the plan makes the database
-// Ready. A failure only changes conditions, so that it does not delay a leak or a requested rotation.
+// disableUnlistedBeforeReady revokes the logins that the Tenant does not list, before the database becomes
+// Ready. A failure is reported in the plan, because an error would delay a rotation or the revocation after a leak.
 func (e *external) disableUnlistedBeforeReady(ctx context.Context, mg *v1alpha1.PGDatabase, plan *role.Plan) {
-	ready := slices.IndexFunc(plan.Conditions, xpv2.Available().Equal)
-	if ready < 0 || role.IsTrue(mg, xpv2.TypeReady) {
+	becomesReady := !role.IsTrue(mg, xpv2.TypeReady) && slices.ContainsFunc(plan.Conditions, xpv2.Available().Equal)
+	if !becomesReady {
 		return
 	}
 	if err := e.disableUnlisted(ctx); err != nil {
-		failure := role.Failed(v1alpha1.TypeRoleReady, group.ReasonOf(err), "a login that the Tenant does not list may still work: "+err.Error())
-		plan.Conditions[ready] = setup.NotReady(failure.Reason, failure.Message)
-		plan.Conditions = slices.DeleteFunc(plan.Conditions, func(c xpv2.Condition) bool { return c.Type == failure.Type })
-		plan.Warnings = append(plan.Warnings, failure)
+		failPlan(plan, role.Failed(v1alpha1.TypeRoleReady, group.ReasonOf(err), "a login that the Tenant does not list may still work: "+err.Error()))
 	}
+}
+
+// failPlan replaces two conditions of a plan: that of the step that has failed, and Ready.
+func failPlan(plan *role.Plan, failure xpv2.Condition) {
+	plan.Conditions = slices.DeleteFunc(plan.Conditions, func(c xpv2.Condition) bool { return c.Type == failure.Type || c.Type == xpv2.TypeReady })
+	plan.Conditions = append(plan.Conditions, setup.NotReady(failure.Reason, failure.Message))
+	plan.Warnings = append(plan.Warnings, failure)
 }
 
 // observeError returns the result of an Observe that has failed. It hides the error in two cases:
@@ -84,8 +88,8 @@ func (e *external) observeError(mg *v1alpha1.PGDatabase, err error) (managed.Ext
 // observeDeleted reports whether Delete has to drop a database.
 func (e *external) observeDeleted(ctx context.Context, mg *v1alpha1.PGDatabase) (managed.ExternalObservation, error) {
 	held := func() (*postgresql.Reservation, error) {
-		if renamed, err := e.resolveName(ctx, mg); renamed != nil || err != nil {
-			return nil, cmp.Or(renamed, err)
+		if blocked, err := e.resolveName(ctx, mg); blocked != nil || err != nil {
+			return nil, cmp.Or(blocked, err)
 		}
 		return e.Held(ctx, mg)
 	}
@@ -151,7 +155,7 @@ func (e *external) gather(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 	if !f.Server.HasOldPassword() { // The database was not imported, or its import is complete.
 		mg.Status.AtProvider.Import = nil
 	} else if err == nil {
-		mg.Status.AtProvider.Import, err = e.protectOldPassword(ctx, mg, f)
+		err = e.protectOldPassword(ctx, mg, f)
 	}
 	return err
 }
@@ -197,26 +201,29 @@ func (e *external) gatherTemplate(ctx context.Context, mg *v1alpha1.PGDatabase, 
 	return err
 }
 
-// resolveName sets e.Names, and the external name if it is missing. A managed object must keep the
-// database that the registry records for it. If a user has changed the external name to another one,
-// renamed says so. err is a failed request.
-func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (renamed, err error) {
+// resolveName sets e.Names, and the annotation with the external name if it is missing. An object must
+// keep the database that the registry records for it. blocked says that a user must correct the
+// external name, and err is a failed request.
+func (e *external) resolveName(ctx context.Context, mg *v1alpha1.PGDatabase) (blocked, err error) {
 	e.Names = role.NamesOf(mg)
+	var registered []string
 	if usesExternalName := mg.Spec.ForProvider.Database == nil; usesExternalName && !setup.OnlyObserves(mg) {
-		registered, err := e.instance.DatabasesOf(ctx, e.ControlPlane, string(mg.GetUID()))
-		if err != nil {
+		if registered, err = e.instance.DatabasesOf(ctx, e.ControlPlane, string(mg.GetUID())); err != nil {
 			return nil, err
 		}
-		if len(registered) > 0 && !slices.Contains(registered, e.Names.Database) {
-			e.Names.Database = registered[0]
-			// If the external name is only missing, or the object is deleted, continue with the recorded database, unless there are several.
-			name := meta.GetExternalName(mg)
-			if renamedByUser := name != "" && !meta.WasDeleted(mg); renamedByUser || len(registered) > 1 {
-				return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
-					"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
-			}
-		}
 	}
+	if matchesRegistry := len(registered) == 0 || slices.Contains(registered, e.Names.Database); matchesRegistry {
+		return nil, setup.SetExternalName(ctx, e.Kube, mg, e.Names.Database)
+	}
+	e.Names.Database = registered[0]
+	name := meta.GetExternalName(mg)
+	renamedByUser := name != "" && !meta.WasDeleted(mg)
+	ambiguous := len(registered) > 1
+	if renamedByUser || ambiguous {
+		return role.Errorf(v1alpha1.ReasonExternalNameChanged, "the external name was changed to %q, but database %q is recorded for this object: "+
+			"set annotation %s back to %[2]q, or create another object for another database", name, registered[0], meta.AnnotationKeyExternalName), nil
+	}
+	// The external name is only missing, or the object is being deleted. Continue with the registered database.
 	return nil, setup.SetExternalName(ctx, e.Kube, mg, e.Names.Database)
 }
 
@@ -247,9 +254,9 @@ func (e *external) verify(ctx context.Context, mg *v1alpha1.PGDatabase, f *facts
 	}
 	available, err := e.instance.AvailableExtensions(ctx, differ)
 	for _, s := range differ {
-		// An extension is not drift if no update can fix it: the Update of this reconcile has failed to
-		// (e.extensionError), or the server does not offer it. v.Unavailable gets the first such error.
-		if why := cmp.Or(e.extensionError, checkAvailable(s, available)); why != nil {
+		// An extension is not drift if no update can fix it: Update has just found it unavailable,
+		// or the server does not offer it. v.Unavailable gets the first such error.
+		if why := cmp.Or(e.unavailable, checkAvailable(s, available)); why != nil {
 			v.Unavailable = cmp.Or(v.Unavailable, why)
 		} else {
 			v.Drift = append(v.Drift, "extension "+s.Name)

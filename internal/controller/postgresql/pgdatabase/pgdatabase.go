@@ -127,9 +127,9 @@ type external struct {
 	disableUnlisted func(context.Context) error
 	// facts are those of the last Observe.
 	facts *facts
-	// extensionError is set by Update if the server has no update path for an extension. The Observe
-	// that follows cannot see this in the server's list of versions.
-	extensionError error
+	// unavailable is set by Update if the server does not offer an extension, or has no update path for it.
+	// The Observe that follows cannot see a missing path in the server's list of versions.
+	unavailable error
 }
 
 // fail returns the error with its condition reason. It forgets the cached verification, so that the

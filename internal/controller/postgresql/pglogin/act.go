@@ -81,20 +81,23 @@ func (e *external) apply(ctx context.Context, mg *v1alpha1.PGLogin, f *role.Fact
 	if f.Server, err = e.instance.Observe(ctx, e.Names); err != nil { // A role can have lost LOGIN above.
 		return err
 	}
-	if spec.Password, err = f.InitialPassword(ctx, e.Names.Role); err != nil {
+	if spec.Password, err = f.PasswordToSet(ctx, e.Names.Role); err != nil {
 		return err
 	}
 	// ErrLoginAtLimit means that the role is applied, but the grants wait for a free connection of the owner role.
 	// That must not delay a new password, unless the role must lose privileges first.
 	ensureErr := e.instance.EnsureLogin(ctx, f.Reservation, spec, databaseOwner)
 	grantsCanWait := errors.Is(ensureErr, postgresql.ErrLoginAtLimit) && !demoted(mg, f.Server)
-	if failed := ensureErr != nil && !grantsCanWait; failed || !f.Credential.Issued() {
+	if ensureErr != nil && !grantsCanWait {
+		return ensureErr
+	}
+	if !f.Credential.Issued() { // A demotion without a password ends here.
 		return ensureErr
 	}
 	credentialErr := e.ApplyCredential(ctx, mg, f, func(r postgresql.Reservation, password string) error {
 		return e.instance.LogIn(ctx, postgresql.Credential{Username: r.Role, Password: password}, r.Database)
 	})
-	return cmp.Or(ensureErr, credentialErr)
+	return cmp.Or(ensureErr, credentialErr) // Grants that wait still fail the update, so it is repeated.
 }
 
 // ownerCredential returns the current credential of the PGDatabase.
@@ -107,40 +110,63 @@ func (e *external) ownerCredential(ctx context.Context) (postgresql.Credential, 
 	return postgresql.Credential{Username: c.Login, Password: password}, err
 }
 
-// Delete revokes the access of the login, then its privileges, and then drops its role. If the database
-// is dropped, too, the privileges disappear with it, and the role waits for that.
+// Delete revokes the access of the login, then its privileges, and then drops its role. A step that must
+// wait only sets a condition: the role stays, so the runtime calls Delete again.
 func (e *external) Delete(ctx context.Context, mg *v1alpha1.PGLogin) (managed.ExternalDelete, error) {
 	r, err := e.Held(ctx, mg)
 	if r == nil { // Nothing is registered for this object, or the read has failed.
 		return managed.ExternalDelete{}, err
 	}
-	db := e.database
-	waitsForDatabase := db != nil && droppedWith(mg, db)
-	err = e.RevokeRoles(ctx, *r)
-	if err == nil && db != nil && !waitsForDatabase {
-		err = e.revokePrivileges(ctx, mg, *r)
+	if err := e.revokeForDeletion(ctx, mg, *r); err != nil {
+		return managed.ExternalDelete{}, fail(mg, e.handleFailedRevocation(ctx, mg, *r, err))
 	}
+	return managed.ExternalDelete{}, fail(mg, e.dropRole(ctx, mg, *r))
+}
+
+// revokeForDeletion revokes the access of the login, and its privileges if the database stays.
+func (e *external) revokeForDeletion(ctx context.Context, mg *v1alpha1.PGLogin, r postgresql.Reservation) error {
+	if err := e.RevokeRoles(ctx, r); err != nil {
+		return err
+	}
+	if e.database == nil || droppedWith(mg, e.database) {
+		return nil
+	}
+	return e.revokePrivileges(ctx, mg, r)
+}
+
+// handleFailedRevocation waits, retains the role, drops it anyway, or returns the error of revokeForDeletion.
+func (e *external) handleFailedRevocation(ctx context.Context, mg *v1alpha1.PGLogin, r postgresql.Reservation, err error) error {
+	db := e.database
 	databaseMissing := errors.Is(err, postgresql.ErrNotFound)
 	ownerLoginFailed := errors.Is(err, postgresql.ErrLoginRejected) || group.ReasonOf(err) == v1alpha1.ReasonCredentialNotReady
 	ownerWasReady := db != nil && role.IsTrue(db, xpv2.TypeSynced) && role.IsTrue(db, v1alpha1.TypeRoleReady)
-	switch { // The first match applies. If it only sets a condition, the role stays, and the runtime calls Delete again.
-	case errors.Is(err, postgresql.ErrRestoredCopy):
+	switch {
+	case errors.Is(err, postgresql.ErrRestoredCopy): // Wait: this cluster is a restored copy, and must not change the server.
 		setup.Report(mg, e.Recorder, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonRestoredCopy, err.Error()))
+		return nil
 	case errors.Is(err, postgresql.ErrIdentityChanged) && removed(mg):
 		// Another role has this name now, and must not be dropped. The login is no longer in the spec of its
 		// composite, so users cannot set the policy Retain for it. The provider retains it for them.
-		return managed.ExternalDelete{}, fail(mg, e.instance.RetainRole(ctx, *r))
-	case err != nil && !ownerLoginFailed && !databaseMissing:
-		return managed.ExternalDelete{}, fail(mg, err)
-	case ownerLoginFailed && ownerWasReady: // This is temporary: a rotation is not complete, or OpenBao does not answer.
+		return e.instance.RetainRole(ctx, r)
+	case ownerLoginFailed && ownerWasReady: // Wait: a rotation is not complete, or OpenBao does not answer.
 		message := fmt.Sprintf("waiting for the new password of the owner of PGDatabase %q", db.GetName())
 		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonCredentialNotReady, message))
-	case waitsForDatabase:
-		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonInUse, fmt.Sprintf("waiting for the deletion of PGDatabase %q", db.GetName())))
-	default: // Success, a missing database, or an owner role that cannot log in. A role with privileges stays, without LOGIN.
-		return managed.ExternalDelete{}, fail(mg, e.Drop(ctx, mg, *r))
+		return nil
+	case ownerLoginFailed && !ownerWasReady, databaseMissing: // The privileges cannot be revoked. Try to drop the role anyway.
+		return e.dropRole(ctx, mg, r)
+	default:
+		return err
 	}
-	return managed.ExternalDelete{}, nil
+}
+
+// dropRole drops the role. A role that still has privileges stays, without LOGIN. If the database is
+// dropped, too, the privileges disappear with it, so the role waits for that.
+func (e *external) dropRole(ctx context.Context, mg *v1alpha1.PGLogin, r postgresql.Reservation) error {
+	if db := e.database; db != nil && droppedWith(mg, db) {
+		setup.Mark(mg, role.Failed(v1alpha1.TypeRoleReady, v1alpha1.ReasonInUse, fmt.Sprintf("waiting for the deletion of PGDatabase %q", db.GetName())))
+		return nil
+	}
+	return e.Drop(ctx, mg, r)
 }
 
 // revokePrivileges logs in as the owner role, the only one that can revoke the privileges of the login.

@@ -82,13 +82,15 @@ func (c *Client) RevokeRoles(ctx context.Context, r postgresql.Reservation) (err
 	return err
 }
 
-// RevokeReplaced revokes a role whose password is replaced without an overlap, because its sessions
-// could set the previous password again. It gets LOGIN back together with the new password.
+// RevokeReplaced revokes a role that gets a new password while secondLogin.overlap is 0s, because its
+// sessions could set the previous password again. It gets LOGIN back together with the new password.
+// A role without a second login has no overlap setting, and is not revoked here.
 func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) error {
 	r, server := f.Role(f.Credential.Login)
+	hasZeroOverlap := specOf(mg).SecondLogin.KeepsUsername()
 	registered := server.Role != nil && server.RoleRow != nil
-	hasNewPassword := registered && f.Credential.Issued() && !f.proven()
-	if replacedWithoutOverlap := specOf(mg).SecondLogin.KeepsUsername() && hasNewPassword; !replacedWithoutOverlap {
+	hasNewCredential := f.Credential.Issued() && !f.proven()
+	if !hasZeroOverlap || !registered || !hasNewCredential {
 		return nil
 	}
 	password, err := f.Credential.ReadIfLatest(ctx)
@@ -106,16 +108,19 @@ func (c *Client) RevokeReplaced(ctx context.Context, mg setup.Object, f *Facts) 
 	return nil // The password works, or the login has failed because of drift that later steps repair.
 }
 
-// InitialPassword returns the password for a new role, and for a revoked or expiring role that gets its
-// access back, because its earlier password must not work. For other roles it returns "", which keeps theirs.
-func (f *Facts) InitialPassword(ctx context.Context, name string) (string, error) {
+// PasswordToSet returns the RoleSpec.Password for a role: the current password, or "" to keep the one that
+// the role has. A role that regains access gets the current password, because its earlier one must not work.
+func (f *Facts) PasswordToSet(ctx context.Context, name string) (string, error) {
 	_, server := f.Role(name)
-	if server.Role == nil {
+	if isNew := server.Role == nil; isNew {
 		return f.Credential.Read(ctx)
 	}
+	if name != f.Credential.Login { // The current credential is not for this role.
+		return "", nil
+	}
+	revoked := !server.Role.Login
 	reused := server.Role.ValidUntil != nil && !f.proven() // A rotation returns to a role whose password has a deadline.
-	regainsAccess := !server.Role.Login || reused
-	if name == f.Credential.Login && regainsAccess {
+	if revoked || reused {
 		return f.Credential.ReadIfLatest(ctx)
 	}
 	return "", nil
@@ -154,7 +159,7 @@ func (c *Client) applySecondLogin(ctx context.Context, mg setup.Object, f *Facts
 		return nil
 	}
 	spec := f.RoleSpec(mg, name)
-	if spec.Password, err = f.InitialPassword(ctx, name); err != nil {
+	if spec.Password, err = f.PasswordToSet(ctx, name); err != nil {
 		return err
 	}
 	return c.Server.EnsureSecondLogin(ctx, f.Reservation.SecondLogin(), spec)

@@ -1,7 +1,6 @@
 package role
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,6 +39,12 @@ import (
 //
 // Each state follows from the server and the Secrets, so a reconcile can be interrupted anywhere.
 // GatherCredentials reads them, and Facts.dueTransition finds the next step. act.go runs it.
+//
+// A leak is identified by its time. This file compares three such times:
+//
+//	reportedLeak      the last leak that a user has reported in the spec
+//	handledLeak       the last leak for which both roles were revoked; status.LeakedAt is a copy
+//	leakKnownAtIssue  the last leak that the source knew of when it issued a credential
 
 // keyLeakedAt is the key with which a Secret confirms that its password was issued after a leak.
 const keyLeakedAt = "leakedAt"
@@ -60,9 +65,9 @@ type Credential struct {
 	// Earlier returns the password in an earlier version of the KV secret. It is nil for a Secret.
 	Earlier func(ctx context.Context, kvVersion int64) (string, error)
 
-	// leakBeforeIssue returns the last leak that the source knew of when it issued this version, or zero.
-	leakBeforeIssue func(context.Context) time.Time
-	values          []string // The cached result of Get: the password, and perhaps the user name.
+	// leakKnownAtIssue returns the last leak that the source knew of when it issued this version, or zero.
+	leakKnownAtIssue func(context.Context) time.Time
+	values           []string // The cached result of Get: the password, and perhaps the user name.
 }
 
 func missing(format string, args ...any) *Credential {
@@ -101,29 +106,46 @@ func (c *Credential) ReadIfLatest(ctx context.Context) (string, error) {
 }
 
 // GatherCredentials reads the current credential, and the previous login with its users. If the
-// password cannot be read, it returns the error, but the facts still suffice for EndAccess. It writes
-// into the status which access has ended, because Report does not run after an error.
-func (c *Client) GatherCredentials(ctx context.Context, mg setup.Object, f *Facts) (err error) {
-	status, r := specOf(mg).status, f.Reservation
-	status.LeakedAt = f.handledLeak()
-	if f.Credential, err = c.Credential(ctx, mg, f.Server); err != nil {
-		f.Credential = &Credential{Missing: err}
+// credential cannot be read, it still gathers what EndAccess needs, and then returns the error.
+// It also updates the status, because Report does not run after an error.
+func (c *Client) GatherCredentials(ctx context.Context, mg setup.Object, f *Facts) error {
+	specOf(mg).status.LeakedAt = f.handledLeak()
+	cred, credentialErr := c.Credential(ctx, mg, f.Server)
+	if credentialErr != nil {
+		cred = &Credential{Missing: credentialErr}
 	}
-	if r.Second == "" {
-		return err
+	f.Credential = cred
+	if hasSecondLogin := f.Reservation.Second != ""; hasSecondLogin {
+		c.gatherRotation(ctx, mg, f)
 	}
-	status.Login = cmp.Or(status.Login, f.lastLogin())
-	current := cmp.Or(f.Credential.Login, status.Login) // A missing credential has no Login.
-	other := r.Second
-	if current == r.Second {
-		other = r.Role
+	return credentialErr
+}
+
+// gatherRotation sets f.previous if the role that is not the current one still has access.
+func (c *Client) gatherRotation(ctx context.Context, mg setup.Object, f *Facts) {
+	status := specOf(mg).status
+	if status.Login == "" {
+		status.Login = f.lastLogin()
 	}
-	if _, server := f.Role(other); server.Role.HasAccess() && server.RoleRow != nil {
+	current := status.Login
+	if f.Credential.Issued() {
+		current = f.Credential.Login
+	}
+	other := f.otherLogin(current)
+	_, server := f.Role(other)
+	if isPreviousLogin := server.Role.HasAccess() && server.RoleRow != nil; isPreviousLogin {
 		f.previous = c.gatherPrevious(ctx, mg, other, server)
 	} else {
 		status.PreviousLogin = nil
 	}
-	return err
+}
+
+// otherLogin returns the role that alternates with the named one.
+func (f *Facts) otherLogin(name string) string {
+	if name == f.Reservation.Second {
+		return f.Reservation.Role
+	}
+	return f.Reservation.Second
 }
 
 // lastLogin returns the role that last logged in with a new password, so that an adopted database
@@ -138,8 +160,8 @@ func (f *Facts) lastLogin() string {
 	return f.Reservation.Role
 }
 
-// Credential returns the current credential of an object. A missing source is not an error. The facts
-// of the server can be nil. They save a read of the source if the credential has logged in before.
+// Credential returns the current credential of an object. A missing source is not an error.
+// server is optional: it saves a read of the source if the credential has logged in before.
 func (c *Connector) Credential(ctx context.Context, mg setup.Object, server *postgresql.Facts) (*Credential, error) {
 	s := specOf(mg)
 	source, ref := c.fromBaoSecret, s.PasswordFrom.BaoSecretRef
@@ -154,11 +176,12 @@ func (c *Connector) Credential(ctx context.Context, mg setup.Object, server *pos
 	if err != nil || !cred.Issued() {
 		return cred, err
 	}
-	leak := s.reportedLeak() // A password is only safe if its source knew of this leak when it issued it.
-	if leakedSinceIssue := !leak.IsZero() && leak.After(cred.leakBeforeIssue(ctx)); leakedSinceIssue {
-		return missing("the password has leaked: waiting for a new one with leakedAt %s in %q", leak.UTC().Format(time.RFC3339), ref.Name), nil
+	reported := s.reportedLeak() // A password is only safe if its source knew of this leak when it issued it.
+	if leaked := !reported.IsZero() && cred.leakKnownAtIssue(ctx).Before(reported); leaked {
+		return missing("the password has leaked: waiting for a new one with leakedAt %s in %q", reported.UTC().Format(time.RFC3339), ref.Name), nil
 	}
-	if cred.Login = server.ProvenRole(cred.Version.ID); cred.Login != "" {
+	if login := server.ProvenRole(cred.Version.ID); login != "" { // ProvenRole returns "" for a nil server.
+		cred.Login = login
 		return cred, nil
 	}
 	return withLogin(ctx, s, cred)
@@ -205,14 +228,14 @@ func (c *Connector) fromSecret(ctx context.Context, name types.NamespacedName, k
 		}
 		return v, err
 	}
-	leakBeforeIssue := func(ctx context.Context) time.Time {
+	leakKnownAtIssue := func(ctx context.Context) time.Time {
 		t := &metav1.Time{}
 		if v, current, err := c.Secrets.Read(ctx, name, keyLeakedAt); err != nil || current != version || t.UnmarshalQueryParameter(v[0]) != nil {
 			return time.Time{} // In doubt, the password counts as leaked.
 		}
 		return t.Time
 	}
-	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakBeforeIssue: leakBeforeIssue}, nil
+	return &Credential{Version: v1alpha1.CredentialVersion{ID: "secret/" + version}, Get: get, leakKnownAtIssue: leakKnownAtIssue}, nil
 }
 
 func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName, keys ...string) (*Credential, error) {
@@ -230,7 +253,7 @@ func (c *Connector) fromBaoSecret(ctx context.Context, name types.NamespacedName
 			v, err := baosecret.Read(ctx, c.OpenBao, s, keys...)
 			return v, connect.WithReason(err, v1alpha1.ReasonCredentialNotReady)
 		},
-		leakBeforeIssue: func(context.Context) time.Time { return timeOf(s.Status.AtProvider.RotationLeakedAt) },
+		leakKnownAtIssue: func(context.Context) time.Time { return timeOf(s.Status.AtProvider.RotationLeakedAt) },
 		Earlier: func(ctx context.Context, kvVersion int64) (string, error) {
 			earlier := s.DeepCopy()
 			earlier.Status.AtProvider.Version = kvVersion

@@ -39,14 +39,18 @@ type Verification struct {
 	// Unavailable is the error of an extension that the server does not offer, or of a schema that
 	// an additional login cannot use.
 	Unavailable error
+	// inputs is the result of inputsOf at the time of the verification.
+	inputs string
+
+	// The other fields are the result of the login check. Only updateLoginCheck sets them.
+
 	// LoginCheck is the condition LoginVerified, or zero without a login check.
 	LoginCheck xpv2.Condition
 	// SecretVersion is the version of the Secret of the login check.
 	SecretVersion string
-
-	// withheld is true if a new credential must not be delivered, because applications could not use it.
+	// withheld is true if applications could not use a new credential. The status then does not get
+	// its version, so the composite does not deliver it.
 	withheld bool
-	inputs   string // See inputsOf.
 }
 
 // secretWorks reports whether the credential in the Secret of the login check has logged in.
@@ -102,14 +106,15 @@ func (c *Client) Verify(ctx context.Context, mg setup.Object, f *Facts, logIn fu
 	}
 	// Do not return v with an error. The status would get the new credential version, while LoginVerified is
 	// still True for the previous one. The previous password could then expire before the new one is delivered.
-	if err := c.checkLogin(ctx, mg, f, v); err != nil {
+	if err := c.updateLoginCheck(ctx, mg, f, v); err != nil {
 		return nil, err
 	}
 	return v, nil
 }
 
-// checkLogin sets v.LoginCheck, unless the same version of the Secret has passed. v is the cache entry, so the result lasts.
-func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
+// updateLoginCheck runs the login check and stores its result in v, which is the cache entry. Later
+// reconciles skip the check if it has passed and the Secret has not changed.
+func (c *Client) updateLoginCheck(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
 	check := specOf(mg).loginCheck
 	if check == nil {
 		return nil
@@ -122,64 +127,63 @@ func (c *Client) checkLogin(ctx context.Context, mg setup.Object, f *Facts, v *V
 	if alreadyPassed := v.secretWorks() && v.SecretVersion == version; alreadyPassed {
 		return nil
 	}
-	v.SecretVersion, v.withheld = version, false
-	if v.LoginCheck, err = c.verifySecret(ctx, mg, secret, f.Credential); err != nil {
-		return err
-	}
-	if secretHasPrevious := v.LoginCheck.Reason == v1alpha1.ReasonPending; secretHasPrevious {
-		return c.verifyBeforeDelivery(ctx, mg, f, v)
-	}
-	return nil
+	v.SecretVersion = version
+	v.LoginCheck, v.withheld, err = c.verifySecret(ctx, mg, f, secret)
+	return err
 }
 
-// verifySecret returns LoginVerified. It logs in with the Secret, unless that has the proven
-// credential: the current one of the source, with which Verify has already logged in.
-func (c *Client) verifySecret(ctx context.Context, mg setup.Object, secret types.NamespacedName, proven *Credential) (xpv2.Condition, error) {
+// verifySecret returns LoginVerified for the credential in the Secret. See Verification for withheld.
+func (c *Client) verifySecret(ctx context.Context, mg setup.Object, f *Facts, secret types.NamespacedName) (_ xpv2.Condition, withheld bool, _ error) {
 	const t = v1alpha1.TypeLoginVerified
 	keys := specOf(mg).loginCheck.SecretRef
 	values, _, err := c.Secrets.Read(ctx, secret, keys.UsernameKey, keys.PasswordKey)
 	if _, ok := errors.AsType[*connect.MissingSecretError](err); ok {
-		return Failed(t, v1alpha1.ReasonSecretNotReady, err.Error()), nil
-	}
-	provenPassword := "" // It stays empty if the source has no password yet.
-	if err == nil && proven.Issued() {
-		provenPassword, err = proven.Read(ctx)
+		return Failed(t, v1alpha1.ReasonSecretNotReady, err.Error()), false, nil
 	}
 	if err != nil {
-		return xpv2.Condition{}, err
+		return xpv2.Condition{}, false, err
 	}
-	user := postgresql.Credential{Username: values[0], Password: values[1]}
-	switch {
-	case user.Username != c.Names.Role && user.Username != c.Names.Second:
-		return Failed(t, v1alpha1.ReasonLoginRejected, fmt.Sprintf("the user name in the Secret is not %q", c.Names.Role)), nil
-	case proven.Issued() && user.Username != proven.Login:
-		return Failed(t, v1alpha1.ReasonPending, "the Secret still has the previous credential"), nil
-	case user.Password != provenPassword: // Only a login can show whether it works.
-		if err := c.Server.LogIn(ctx, user, c.Names.Database); errors.Is(err, postgresql.ErrLoginRejected) {
-			return Failed(t, v1alpha1.ReasonLoginRejected, err.Error()), nil
-		} else if err != nil {
-			return xpv2.Condition{}, err
+	inSecret := postgresql.Credential{Username: values[0], Password: values[1]}
+	provenPassword := "" // The current password, with which Verify has already logged in, if there is one.
+	if f.Credential.Issued() {
+		if provenPassword, err = f.Credential.Read(ctx); err != nil {
+			return xpv2.Condition{}, false, err
 		}
 	}
-	return c.verifyEndpoint(ctx, mg, user), nil
+	if inSecret.Username != c.Names.Role && inSecret.Username != c.Names.Second {
+		return Failed(t, v1alpha1.ReasonLoginRejected, fmt.Sprintf("the user name in the Secret is not %q", c.Names.Role)), false, nil
+	}
+	if secretHasPrevious := f.Credential.Issued() && inSecret.Username != f.Credential.Login; secretHasPrevious {
+		return c.verifyBeforeDelivery(ctx, mg, f)
+	}
+	if inSecret.Password != provenPassword { // Only a login can show whether it works.
+		switch err := c.Server.LogIn(ctx, inSecret, c.Names.Database); {
+		case errors.Is(err, postgresql.ErrLoginRejected):
+			return Failed(t, v1alpha1.ReasonLoginRejected, err.Error()), false, nil
+		case err != nil:
+			return xpv2.Condition{}, false, err
+		}
+	}
+	return c.verifyEndpoint(ctx, mg, inSecret), false, nil
 }
 
-// verifyBeforeDelivery tries a new credential at the address for applications. If that fails, it sets
-// v.withheld: the status does not get the new version, so the composite does not deliver it.
-func (c *Client) verifyBeforeDelivery(ctx context.Context, mg setup.Object, f *Facts, v *Verification) error {
+// verifyBeforeDelivery returns LoginVerified while the Secret still has the previous credential. It
+// withholds the new credential if that fails at the address for applications.
+func (c *Client) verifyBeforeDelivery(ctx context.Context, mg setup.Object, f *Facts) (_ xpv2.Condition, withheld bool, _ error) {
+	pending := Failed(v1alpha1.TypeLoginVerified, v1alpha1.ReasonPending, "the Secret still has the previous credential")
 	alreadyInStatus := specOf(mg).status.CredentialVersion.ID == f.Credential.Version.ID
-	if f.previous == nil || alreadyInStatus { // Without a previous login, applications have nothing to fall back on.
-		return nil
+	if f.previous == nil || alreadyInStatus { // Applications have no login to fall back on, or the delivery has begun.
+		return pending, false, nil
 	}
 	password, err := f.Credential.Read(ctx)
 	if err != nil {
-		return err
+		return pending, false, err
 	}
 	check := c.verifyEndpoint(ctx, mg, postgresql.Credential{Username: f.Credential.Login, Password: password})
 	if check.Status != corev1.ConditionTrue {
-		v.withheld, v.LoginCheck = true, check.WithMessage("the Secret keeps the previous credential, because the new one fails: "+check.Message)
+		return check.WithMessage("the Secret keeps the previous credential, because the new one fails: " + check.Message), true, nil
 	}
-	return nil
+	return pending, false, nil
 }
 
 // verifyEndpoint returns LoginVerified for a credential that the server accepts. A failure is not an

@@ -68,7 +68,7 @@ type Meter struct {
 type measurement struct {
 	Usage
 
-	// outdated is true if the last round had no result: the server did not respond, or the database is lost.
+	// outdated is true if the server did not respond in the last round.
 	outdated bool
 	// sizeDue is when the size can be measured again.
 	sizeDue time.Time
