@@ -74,7 +74,7 @@ func TestServer(t *testing.T) {
 		"BootstrapMissing": {config: fromBootstrap(), reason: v1alpha1.ReasonConfigNotReady},
 		"NoKeyYet":         {config: fromBootstrap(), objects: []client.Object{b}, reason: v1alpha1.ReasonConfigNotReady},
 		"AdminKeyOnly": {config: fromBootstrap(), objects: []client.Object{b}, reason: v1alpha1.ReasonConfigNotReady, kept: kept(func(c *credential.Credential) {
-			c.Token, c.AdminToken = "", "admin"
+			c.Token, c.FirstUserToken = "", "admin"
 		})},
 		"OtherBootstrap": {config: fromBootstrap(), objects: []client.Object{b}, reason: v1alpha1.ReasonConfigNotReady, kept: kept(func(c *credential.Credential) {
 			c.Owner.UID = "before"

@@ -97,7 +97,7 @@ func (c *Client) EscalationPolicy(ctx context.Context, team int64) (*EscalationP
 	r := get(teamPath(team)+"/escalation", "read escalation policy of team %d", team)
 	resp, err := c.send(ctx, r)
 	if IsNotFound(err) {
-		// The policy is empty, or the team is missing. Listing switches fails only for a missing team.
+		// The policy is empty or the team is missing. Listing switches returns NotFound only for a missing team.
 		_, err = c.DeadmanSwitches(ctx, team)
 		return &EscalationPolicy{}, err
 	}

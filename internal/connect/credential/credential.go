@@ -76,7 +76,7 @@ type ServerInfo struct {
 }
 
 // A Credential is an API key for an on-call server, with the state that the provider needs to
-// manage it. The state is stored as JSON, with the names of these fields.
+// manage it. The state is stored as JSON, so renaming a field needs a tag with its stored name.
 type Credential struct {
 	Owner Owner
 	ServerInfo
@@ -113,8 +113,8 @@ type Credential struct {
 	NamespaceUID types.UID
 	// FormerUID is the UID of the deleted owner of a retained credential.
 	FormerUID types.UID
-	// AdminToken is the API key of the server's first user. Token replaces it.
-	AdminToken terdut.Secret `json:"-"`
+	// FirstUserToken is the API key of the server's first user. Token replaces it.
+	FirstUserToken terdut.Secret `json:"-"`
 	// AccountExisted is true if the provider did not create the account, and so does not delete it.
 	AccountExisted bool
 	// CreatingAccount and DeletingAccount are set before the request, so that the provider
@@ -122,12 +122,12 @@ type Credential struct {
 	CreatingAccount bool
 	DeletingAccount bool
 	// MayHaveStrayKeys is set before an API key is requested, because a lost response leaves a key
-	// with an unknown ID. Such keys have an ID greater than LastKeyID and must be revoked.
+	// with an unknown ID. Such keys have an ID greater than StrayKeysAbove and must be revoked.
 	MayHaveStrayKeys bool
-	LastKeyID        int64
-	// RejectedKeyVersion is set if the server has users but accepts no key of the provider. It
-	// identifies the administrator's key that was tried, so that the next attempt waits for another.
-	RejectedKeyVersion string
+	StrayKeysAbove   int64 `json:"LastKeyID"`
+	// TriedAdminSecret is set only while the provider is LockedOut. It identifies the version of the
+	// Secret with the administrator's key that was tried, or says that there was none.
+	TriedAdminSecret string `json:"RejectedKeyVersion"`
 
 	// version of the Secret, or empty if the credential is not stored yet.
 	version string
@@ -158,7 +158,11 @@ func (c *Credential) Stored() bool { return c != nil && c.version != "" }
 func (c *Credential) Complete() bool { return c != nil && c.Token != "" }
 
 // AnyToken returns the API key of the account, or else that of the first user. It can be empty.
-func (c *Credential) AnyToken() terdut.Secret { return cmp.Or(c.Token, c.AdminToken) }
+func (c *Credential) AnyToken() terdut.Secret { return cmp.Or(c.Token, c.FirstUserToken) }
+
+// LockedOut reports whether the last attempt to get an API key failed because the server has users
+// and accepted no key of the provider.
+func (c *Credential) LockedOut() bool { return c.TriedAdminSecret != "" }
 
 // SetKey replaces the API key. A previous key of the same account becomes the RetiredToken.
 func (c *Credential) SetKey(account int64, k terdut.APIKey, trigger string) {
@@ -208,14 +212,14 @@ func (c *Credential) secret(namespace string) *corev1.Secret {
 			},
 		},
 		Type: SecretType,
-		Data: map[string][]byte{keyState: state, keyToken: []byte(c.Token), keyAdminToken: []byte(c.AdminToken), keyRetiredToken: []byte(c.RetiredToken)},
+		Data: map[string][]byte{keyState: state, keyToken: []byte(c.Token), keyAdminToken: []byte(c.FirstUserToken), keyRetiredToken: []byte(c.RetiredToken)},
 	}
 }
 
 // decode returns the credential in a Secret. Its owner must be the one that the name of the Secret
 // is derived from.
 func decode(s *corev1.Secret) (*Credential, error) {
-	c := &Credential{Token: terdut.Secret(s.Data[keyToken]), AdminToken: terdut.Secret(s.Data[keyAdminToken]), version: s.ResourceVersion}
+	c := &Credential{Token: terdut.Secret(s.Data[keyToken]), FirstUserToken: terdut.Secret(s.Data[keyAdminToken]), version: s.ResourceVersion}
 	c.RetiredToken = terdut.Secret(s.Data[keyRetiredToken])
 	decoded := s.Type == SecretType && json.Unmarshal(s.Data[keyState], c) == nil
 	keyWithoutIDs := c.Complete() && (c.ServiceAccountID == 0 || c.KeyID == 0)

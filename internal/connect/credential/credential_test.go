@@ -37,10 +37,10 @@ func full(o Owner) *Credential {
 	c.InstanceKeyOwner = Owner{Kind: "Bootstrap", Namespace: "ops", Name: "terdut", UID: "two"}
 	c.NamespaceUID, c.FormerUID = "namespace", "former"
 	c.PendingTeamName, c.TeamID, c.TeamName, c.TeamNameOnServer = "next", 7, "Platform", "platform"
-	c.ServiceAccountID, c.KeyID, c.Trigger, c.Token, c.AdminToken = 8, 9, "2026", "token", "admin"
+	c.ServiceAccountID, c.KeyID, c.Trigger, c.Token, c.FirstUserToken = 8, 9, "2026", "token", "admin"
 	c.Config = Owner{Kind: "ProviderConfig", Namespace: "ops", Name: "terdut"}
-	c.MayHaveStrayKeys, c.LastKeyID, c.Incarnation = true, 11, "made"
-	c.AccountExisted, c.RetiredKeyID, c.RejectedKeyVersion = true, 10, "lost"
+	c.MayHaveStrayKeys, c.StrayKeysAbove, c.Incarnation = true, 11, "made"
+	c.AccountExisted, c.RetiredKeyID, c.TriedAdminSecret = true, 10, "lost"
 	c.CreatingAccount, c.DeletingAccount = true, true
 	return c
 }

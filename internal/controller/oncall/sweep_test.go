@@ -87,7 +87,7 @@ func TestCredentialReusedAroundSweep(t *testing.T) {
 				c := credential.New(credential.OwnerOf(v1alpha1.BootstrapKind, next))
 				ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: next.Namespace}}
 				w.Load(ns)
-				c.Endpoint, c.NamespaceUID, c.RejectedKeyVersion = w.Server.URL(), ns.UID, "without an administrator's key"
+				c.Endpoint, c.NamespaceUID, c.TriedAdminSecret = w.Server.URL(), ns.UID, "without an administrator's key"
 				if err := w.Options.Credentials.Save(t.Context(), c); err != nil {
 					t.Fatal(err)
 				}

@@ -26,18 +26,20 @@ const (
 	reasonRetained     event.Reason = "RetainedCredential"
 )
 
-// This file creates the provider's service account on the server. The server shows a key only once,
-// and a response can get lost. So the credential Secret (e.cred) stores the progress:
+// This file creates the provider's service account on the server. That needs an administrator's
+// key: either from the spec, or that of the first user, whom the provider creates on an empty server.
 //
-//	AdminToken        the key of the server's first user, kept until Token is stored
+// The server shows a key only once, and a response can get lost. So the credential Secret (e.cred)
+// stores the progress:
+//
+//	FirstUserToken    the key of the server's first user, kept until Token is stored
 //	Token             the key of the service account, which is the result
 //	CreatingAccount   a create was sent, so an account with the name in the spec is the provider's
 //	AccountExisted    the provider did not create the account, and never deletes it
-//	MayHaveStrayKeys  keys with an id above LastKeyID may be from lost responses; keys.go revokes them
+//	MayHaveStrayKeys  keys with an id above StrayKeysAbove may be from lost responses; see keys.go
 
-// acquireKey gets and stores a key for the service account. It tries four sources in order. If
-// the server rejects the key of source 2 or 3, it tries the next. Any other result, success or
-// error, is final.
+// acquireKey gets and stores a key for the service account. It takes over the key of a deleted
+// Bootstrap if it can. Otherwise it gets a new key from the server.
 func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	if !e.cred.Stored() {
 		uid, err := e.namespaceUID(ctx, mg)
@@ -47,7 +49,6 @@ func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error
 		e.cred.Endpoint, e.cred.CABundle = e.server.Endpoint(), e.caBundle
 		e.cred.Trigger, e.cred.NamespaceUID = trigger(mg), uid
 	}
-	// 1. The credential of a deleted Bootstrap.
 	if e.cred.AnyToken() == "" {
 		if err := e.inheritCredential(ctx, mg); err != nil {
 			return err
@@ -56,34 +57,40 @@ func (e *external) acquireKey(ctx context.Context, mg *v1alpha1.Bootstrap) error
 			return nil // The inherited credential has a key of the account.
 		}
 	}
-	// The other sources make the server issue a key. Create the Secret for it first.
+	// Create the Secret before the server issues a key that must be stored in it.
 	if !e.cred.Stored() {
 		if err := e.store.Save(ctx, e.cred); err != nil {
 			return err
 		}
 	}
-	// 2. The key of the server's first user, which an interrupted attempt has stored.
-	if e.cred.AdminToken != "" {
-		if err := e.ensureAccount(ctx, mg, e.cred.AdminToken); !terdut.IsUnauthorized(err) {
-			return err
+	return e.acquireKeyFromServer(ctx, mg)
+}
+
+// acquireKeyFromServer calls createAccountOrKey with up to three administrators' keys in order. It
+// tries the next key only if the server rejects one as unauthorized.
+func (e *external) acquireKeyFromServer(ctx context.Context, mg *v1alpha1.Bootstrap) error {
+	// 1. The key of the server's first user, which an interrupted attempt has stored.
+	if e.cred.FirstUserToken != "" {
+		if err := e.createAccountOrKey(ctx, mg, e.cred.FirstUserToken); !terdut.IsUnauthorized(err) {
+			return err // Success (nil), or a failure that is not a rejected key.
 		}
-		e.cred.AdminToken = "" // The server was reset.
+		e.cred.FirstUserToken = "" // The server rejects it, for example after a reset.
 	}
-	// 3. The administrator's key in the spec.
-	key, adminKeyVersion, err := e.adminKey(ctx, mg)
+	// 2. The administrator's key in the spec.
+	adminKey, adminSecretVersion, err := e.adminKey(ctx, mg)
 	if err != nil {
 		return err
 	}
-	if key != "" {
-		if err := e.ensureAccount(ctx, mg, key); !terdut.IsUnauthorized(err) {
-			return err
+	if adminKey != "" {
+		if err := e.createAccountOrKey(ctx, mg, adminKey); !terdut.IsUnauthorized(err) {
+			return err // Success (nil), or a failure that is not a rejected key.
 		}
 	}
-	// 4. A new first user.
-	if err := e.createFirstUser(ctx, mg, adminKeyVersion); err != nil {
+	// 3. The key of a new first user.
+	if err := e.createFirstUser(ctx, mg, adminSecretVersion); err != nil {
 		return err
 	}
-	return e.ensureAccount(ctx, mg, e.cred.AdminToken)
+	return e.createAccountOrKey(ctx, mg, e.cred.FirstUserToken)
 }
 
 // inheritCredential takes over the credential that a deleted Bootstrap with the same name and server
@@ -120,13 +127,14 @@ func (e *external) namespaceUID(ctx context.Context, mg *v1alpha1.Bootstrap) (ty
 	return ns.GetUID(), nil
 }
 
-// createFirstUser creates the first user of the server. This is the only request without a key, and
-// the server accepts it once. adminKeyVersion identifies the key in the spec that did not help.
-func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, adminKeyVersion string) error {
+// createFirstUser creates the first user of an empty server, which needs no key, and stores that
+// user's key. If the server has users, it returns errStateLost and stores adminSecretVersion, so
+// that the next attempt waits until the administrator's Secret in the spec changes.
+func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, adminSecretVersion string) error {
 	cred, p := e.cred, mg.Spec.ForProvider
 	key, err := e.server.Bootstrap(ctx, p.AdminUsername, p.AdminEmail)
-	if terdut.IsForbidden(err) { // The server has users. Do not try again until the spec has another key.
-		cred.RejectedKeyVersion = adminKeyVersion
+	if terdut.IsForbidden(err) { // The server has users.
+		cred.TriedAdminSecret = adminSecretVersion
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
@@ -135,10 +143,10 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 	if err != nil {
 		return err
 	}
-	// The server is new, so the stored account and its keys belong to a previous server.
-	cred.ServerID, cred.AdminToken = string(uuid.NewUUID()), key
+	cred.ServerID, cred.FirstUserToken = string(uuid.NewUUID()), key
+	// The server was empty, so anything stored about an account is from a previous server.
 	cred.AccountExisted, cred.CreatingAccount, cred.MayHaveStrayKeys = false, false, false
-	cred.RejectedKeyVersion = ""
+	cred.TriedAdminSecret = ""
 	cred.ClearAccount()
 	if err := e.store.SaveWithRetry(ctx, cred); err != nil {
 		return err
@@ -147,9 +155,9 @@ func (e *external) createFirstUser(ctx context.Context, mg *v1alpha1.Bootstrap, 
 	return nil
 }
 
-// ensureAccount creates the service account with an administrator's key, or a key for an existing
-// account.
-func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret) error {
+// createAccountOrKey creates the service account with its first key. If the account exists, it
+// creates another key for it. admin is the administrator's key for these requests.
+func (e *external) createAccountOrKey(ctx context.Context, mg *v1alpha1.Bootstrap, admin terdut.Secret) error {
 	cred, name, cl := e.cred, mg.Spec.ForProvider.ServiceAccountName, e.server.WithToken(admin)
 	a, err := cl.FindServiceAccount(ctx, name)
 	switch {
@@ -162,13 +170,13 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 			"service account %d has the name %q and can access one team only: choose another serviceAccountName", a.ID, name)
 	}
 	if a.ID != cred.ServiceAccountID {
-		// The credential does not know this account. Decide whether the provider has created it.
+		// The credential does not know this account. It is the provider's if an earlier attempt has sent
+		// a create, or if the provider has set up the server, because then no other user had a key.
 		createInterrupted := cred.CreatingAccount
-		serverSetUpByProvider := admin == cred.AdminToken // Then no other user had a key to create it.
-		createdByProvider := createInterrupted || serverSetUpByProvider
+		serverSetUpByProvider := admin == cred.FirstUserToken
 		cred.ClearAccount()
 		cred.ServiceAccountID = a.ID
-		cred.AccountExisted = !createdByProvider
+		cred.AccountExisted = !createInterrupted && !serverSetUpByProvider
 		cred.MayHaveStrayKeys = createInterrupted // The lost response had the account's first key.
 	}
 	return e.createKey(ctx, mg, cl)
@@ -178,10 +186,11 @@ func (e *external) ensureAccount(ctx context.Context, mg *v1alpha1.Bootstrap, ad
 // credential, to recognise the account after an interruption.
 func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) error {
 	cred, name := e.cred, mg.Spec.ForProvider.ServiceAccountName
+	// Only a first attempt can rule out a lost response. In a retry, the earlier one may have been lost.
 	firstAttempt := !cred.CreatingAccount
 	if firstAttempt {
 		cred.CreatingAccount = true
-		cred.MayHaveStrayKeys, cred.LastKeyID = true, 0
+		cred.MayHaveStrayKeys, cred.StrayKeysAbove = true, 0
 		if err := e.store.Save(ctx, cred); err != nil {
 			return err
 		}
@@ -196,7 +205,7 @@ func (e *external) createAccount(ctx context.Context, mg *v1alpha1.Bootstrap, cl
 		return err
 	}
 	cred.AccountExisted = false
-	// No stray key exists if no earlier response was lost, and the account has only the returned key.
+	// OtherKey means that the server has created a second key with an unknown id, which is stray too.
 	if firstAttempt && !account.OtherKey {
 		cred.MayHaveStrayKeys = false
 	}

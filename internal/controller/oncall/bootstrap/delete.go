@@ -22,9 +22,9 @@ import (
 // planes can share one service account, each with its own API keys.
 //
 //	state            the account                                       action
-//	exclusive        was created by this object, has only its keys     delete it (fallback: its keys)
+//	exclusive        was created by this object, has only its keys     delete it, or else revoke the keys
 //	shared           existed before, or may have other keys            revoke the keys of this object
-//	nothingToRemove  is gone, or is shared and has none of its keys    none
+//	nothingToRemove  is shared, and has no key of this object          none
 type accountState int
 
 const (
@@ -83,10 +83,26 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if err != nil {
 		return err
 	}
-	state, keys, err := e.readAccountState(ctx, mg, cl)
+	if cred.ServiceAccountID == 0 { // The provider was interrupted before it stored an account.
+		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
+		if err != nil {
+			return err
+		}
+		if a == nil {
+			return nil
+		}
+		cred.ServiceAccountID = a.ID
+		cred.AccountExisted = !cred.CreatingAccount // It is this object's only if it has sent a create.
+	}
+	keys, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
+	revokedByEarlierAttempt := terdut.IsUnauthorized(err) && cred.DeletingAccount
+	if terdut.IsNotFound(err) || revokedByEarlierAttempt {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
+	state := e.accountStateOf(keys)
 	if state == nothingToRemove {
 		return nil
 	}
@@ -96,47 +112,40 @@ func (e *external) removeAccount(ctx context.Context, mg *v1alpha1.Bootstrap) er
 	if err := e.store.Save(ctx, cred); err != nil {
 		return err
 	}
-	// The deletion revokes the client's own key, so a refused key can mean success. Verify it below.
+	// The deletion revokes the client's own key, so a refused key can mean success.
 	if err := e.deleteAccountOrKeys(ctx, cl, state, keys); err != nil && !isKeyRefused(err) {
 		return err
 	}
-	stateAfter, _, err := e.readAccountState(ctx, mg, cl)
-	if err == nil && stateAfter != nothingToRemove {
-		return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", cred.ServiceAccountID), v1alpha1.ReasonUnreachable)
-	}
-	return err
+	return e.verifyRemoved(ctx, cl)
 }
 
-// readAccountState reads the keys of the account from the server and derives its state. If e.cred
-// lacks the id of the account, it finds the account by name and sets the id in e.cred.
-func (e *external) readAccountState(ctx context.Context, mg *v1alpha1.Bootstrap, cl *terdut.Client) (accountState, terdut.KeyList, error) {
-	cred := e.cred
-	if cred.ServiceAccountID == 0 {
-		a, err := cl.FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
-		if a == nil {
-			return nothingToRemove, terdut.KeyList{}, err
-		}
-		cred.ServiceAccountID = a.ID
-		cred.AccountExisted = !cred.CreatingAccount // It is this object's only if it has sent a create.
-	}
-	list, err := cl.ServiceAccountKeys(ctx, cred.ServiceAccountID)
-	ownKeyRevoked := terdut.IsUnauthorized(err) && cred.DeletingAccount
-	if terdut.IsNotFound(err) || ownKeyRevoked {
-		return nothingToRemove, list, nil
-	}
-	if err != nil {
-		return 0, list, err
-	}
+// accountStateOf returns the state of an existing account with these keys.
+func (e *external) accountStateOf(list terdut.KeyList) accountState {
 	mayHaveOtherKeys := list.Unsupported || slices.ContainsFunc(list.IDs, func(id int64) bool { return !e.ownsKey(id) })
-	if !cred.AccountExisted && !mayHaveOtherKeys {
-		return exclusive, list, nil
+	if !e.cred.AccountExisted && !mayHaveOtherKeys {
+		return exclusive
 	}
-	// Own keys are the current one, and unused ones from rotations and interrupted attempts.
-	hasOwnKeys := cred.Token != "" || len(e.unusedKeys(list)) > 0
-	if hasOwnKeys {
-		return shared, list, nil
+	// This object's keys are the current one, and unused ones from rotations and interrupted attempts.
+	if e.cred.Token != "" || len(e.unusedKeys(list)) > 0 {
+		return shared
 	}
-	return nothingToRemove, list, nil
+	return nothingToRemove
+}
+
+// verifyRemoved verifies the deletion. Usually cl has the account's key, and the proof is that the
+// server refuses it. If the account's key was never stored, cl has the key of the server's first
+// user, which still works. Then the account must be gone or have nothing to remove.
+func (e *external) verifyRemoved(ctx context.Context, cl *terdut.Client) error {
+	keys, err := cl.ServiceAccountKeys(ctx, e.cred.ServiceAccountID)
+	switch {
+	case isKeyRefused(err): // This includes an account that is gone.
+		return nil
+	case err != nil:
+		return err
+	case e.accountStateOf(keys) != nothingToRemove:
+		return connect.WithReason(fmt.Errorf("service account %d still exists after it was deleted", e.cred.ServiceAccountID), v1alpha1.ReasonUnreachable)
+	}
+	return nil
 }
 
 // deleteAccountOrKeys deletes an exclusive account. If the account is shared, or the server cannot

@@ -18,6 +18,14 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
+// A Bootstrap deals with three API keys. The result is the account's key (cred.Token). Creating it
+// needs one of the other two: the key of the server's first user (cred.FirstUserToken), or the
+// administrator's key from the Secret that adminKeySecretRef names.
+//
+// To get the account's key, acquireKey tries the credential of a deleted Bootstrap, a stored key of
+// the first user, and the administrator's key, in this order. Last, it tries to create the first
+// user. If the server has users already, the provider is locked out and reports errStateLost.
+
 // external reconciles one Bootstrap once. Its methods only return their errors:
 // report.ErrorsAsConditions shows them in the status.
 type external struct {
@@ -76,12 +84,13 @@ func (e *external) observeKey(ctx context.Context, mg *v1alpha1.Bootstrap) (mana
 		return managed.ExternalObservation{}, err
 	}
 	e.keys = keys
-	specChanged := c.Trigger != trigger(mg) || c.CABundle != e.caBundle
+	rotationRequested := c.Trigger != trigger(mg)
 	// The key from before a rotation (retired), and keys whose response was lost (stray), must be
 	// revoked. Stray keys can be found only if the server lists keys.
 	revocationPending := c.RetiredKeyID != 0 || (c.MayHaveStrayKeys && !keys.Unsupported)
-	recovered := c.RejectedKeyVersion != "" // The stored key was refused and works again. Update clears this.
-	if specChanged || revocationPending || recovered {
+	// The key has just worked, so a stored lockout is over. Update saves that, and a new CA bundle.
+	credentialOutdated := c.LockedOut() || c.CABundle != e.caBundle
+	if rotationRequested || revocationPending || credentialOutdated {
 		return report.Outdated, nil
 	}
 	e.reportReady(ctx, mg)
@@ -100,20 +109,18 @@ func (e *external) reportReady(ctx context.Context, mg *v1alpha1.Bootstrap) {
 // isKeyRefused reports whether the server does not know a key or its account.
 func isKeyRefused(err error) bool { return terdut.IsUnauthorized(err) || terdut.IsNotFound(err) }
 
-// checkStateLost returns errStateLost if the last attempt to get a key was rejected, and there is
-// nothing new to try. A rejected attempt stores the version of the administrator's key that it
-// used (see adminKey) as RejectedKeyVersion.
+// checkStateLost returns errStateLost if the provider is locked out, and has no new key to try.
 func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	c := e.cred
-	if c.RejectedKeyVersion == "" || c.AdminToken != "" {
-		return nil // No attempt has failed, or the stored key of the server's first user can be tried.
+	if !c.LockedOut() || c.FirstUserToken != "" { // A stored key of the first user is worth another try.
+		return nil
 	}
-	_, keyVersion, err := e.adminKey(ctx, mg)
+	_, secretVersion, err := e.adminKey(ctx, mg)
 	if err != nil {
 		return err
 	}
-	if keyVersion != c.RejectedKeyVersion {
-		return nil // The spec has another administrator's key to try.
+	if secretVersion != c.TriedAdminSecret {
+		return nil // The administrator's Secret has changed since the last attempt.
 	}
 	if !c.Complete() { // A credential without a key can take over that of a deleted Bootstrap.
 		retained, err := e.store.Predecessor(ctx, c)
@@ -130,12 +137,13 @@ func (e *external) checkStateLost(ctx context.Context, mg *v1alpha1.Bootstrap) e
 var errStateLost = report.Blocked(v1alpha1.ReasonBootstrapStateLost, "the server has users already, and the provider has no key that it accepts: "+
 	"set spec.forProvider.adminKeySecretRef to a Secret of this namespace with an administrator's API key")
 
-// noAdminKey is the key version if there is no administrator's key. Versions are only compared.
+// noAdminKey is the secretVersion if there is no administrator's key. It is not empty, because an
+// empty TriedAdminSecret means that the provider is not locked out.
 const noAdminKey = "without an administrator's key"
 
 // adminKey returns the administrator's key from the Secret in the spec, or an empty key. The
-// returned keyVersion identifies the version of that Secret.
-func (e *external) adminKey(ctx context.Context, mg *v1alpha1.Bootstrap) (key terdut.Secret, keyVersion string, err error) {
+// returned secretVersion changes when that Secret changes. It is only stored and compared.
+func (e *external) adminKey(ctx context.Context, mg *v1alpha1.Bootstrap) (key terdut.Secret, secretVersion string, err error) {
 	ref := mg.Spec.ForProvider.AdminKeySecretRef
 	if ref == nil {
 		return "", noAdminKey, nil
@@ -153,11 +161,12 @@ func (e *external) adminKey(ctx context.Context, mg *v1alpha1.Bootstrap) (key te
 // observeOnly reports an account with the administrator's key in the spec.
 func (e *external) observeOnly(ctx context.Context, mg *v1alpha1.Bootstrap) (managed.ExternalObservation, error) {
 	key, _, err := e.adminKey(ctx, mg)
-	if err == nil && key == "" {
-		err = report.Blocked(v1alpha1.ReasonConfigNotReady, "set spec.forProvider.adminKeySecretRef: an administrator's key is needed to observe an account")
-	}
 	if err != nil {
 		return managed.ExternalObservation{}, err
+	}
+	if key == "" {
+		return managed.ExternalObservation{}, report.Blocked(v1alpha1.ReasonConfigNotReady,
+			"set spec.forProvider.adminKeySecretRef: an administrator's key is needed to observe an account")
 	}
 	a, err := e.server.WithToken(key).FindServiceAccount(ctx, mg.Spec.ForProvider.ServiceAccountName)
 	if err != nil || a == nil {
@@ -177,14 +186,17 @@ func (e *external) Create(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	return nil
 }
 
-// Update replaces the key if the server refuses it or the spec requests a rotation, and revokes the
-// previous one.
+// Update replaces the key if the server refuses it or the spec requests a rotation. Other changes,
+// such as a new CA bundle, keep the key.
 func (e *external) Update(ctx context.Context, mg *v1alpha1.Bootstrap) error {
 	var err error
-	if e.keyRefused {
+	switch {
+	case e.keyRefused:
 		err = e.acquireKey(ctx, mg)
-	} else {
+	case e.cred.Trigger != trigger(mg):
 		err = e.rotate(ctx, mg, e.keys)
+	default:
+		err = e.revokeUnusedAndSave(ctx, mg, e.keys)
 	}
 	if err != nil {
 		return err

@@ -43,15 +43,16 @@ type plan struct {
 	want Item
 	// own is the item of the object, nil if there is none.
 	own *Item
-	// create is true if a new item is needed. The object's existing item is deleted first.
+	// create is true if a new item is needed, which replaces own. It overrides update and saveBinding.
 	create bool
 	// update is true if own differs from want.
 	update bool
 	// saveBinding is true if the binding or the external name is outdated.
 	saveBinding bool
-	// unbind removes the binding and the external name, because they refer to a previous team. If
-	// own is set, that item is deleted first.
-	unbind bool
+	// leaveTeam is true if the spec refers to another Team now. own and the binding are removed.
+	leaveTeam bool
+	// dropStaleBinding is true if the plan only removes a binding from before the team was recreated.
+	dropStaleBinding bool
 }
 
 func (e *external[T]) gather(ctx context.Context, mg T) (f facts, err error) {
@@ -78,7 +79,7 @@ func (e *external[T]) decide(mg T, f facts) (plan, error) {
 	case meta.WasDeleted(mg):
 		return plan{own: own}, nil
 	case e.team.leaving: // The spec refers to another Team now.
-		return plan{own: own, unbind: true}, nil
+		return plan{own: own, leaveTeam: true}, nil
 	case f.teamGone:
 		return plan{}, report.Blocked(v1alpha1.ReasonWaitingForTeam, "the server does not have the team of Team %q any more", e.team.Object.GetName())
 	}
@@ -125,25 +126,29 @@ func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
 
 // isOwn reports whether an item belongs to the object. externalID is the object's external name, or
 // 0. b is its binding, or nil. The server does not store who created an item, and names are not
-// unique. So the wanted name alone is not enough.
+// unique. So the wanted name alone is not enough. A binding is stale if the team was recreated
+// since, because the server can then reuse ids.
+//
+//	id   binding          the object's item is the one with
+//	yes  none or current  that id, even if a user has renamed it
+//	yes  stale            that id and the name in the binding
+//	no   current          the name and detail in the binding (a create was interrupted)
+//	no   none or stale    the name and detail in the spec, but only if a team has a single item
+//
+// Only the first row can match the item of a sibling.
 func (e *external[T]) isOwn(i Item, externalID int64, b *binding, f facts) bool {
-	hasID, teamRecreated := externalID != 0, b.teamRecreated(e.team)
-	if hasID && !teamRecreated {
-		return i.ID == externalID // The id is reliable, even if a user has renamed the item.
-	}
-	// Without a reliable id, the object never takes the item of a sibling.
-	if f.ownedBySibling(i) {
-		return false
-	}
+	hasID := externalID != 0
+	stale := b != nil && b.teamRecreated(e.team)
 	switch {
-	case hasID && teamRecreated: // The server may have given the id to another item.
-		return i.ID == externalID && identity.SameName(b.Name, i.Name)
-	case b != nil && !teamRecreated: // A binding without an id: a create was interrupted.
-		return identity.SameName(b.Name, i.Name) && i.Detail == b.Detail
-	case e.kind.Single: // A new object adopts the team's only policy if it matches the spec.
-		return identity.SameName(f.want.Name, i.Name) && i.Detail == f.want.Detail
+	case hasID && !stale:
+		return i.ID == externalID
+	case hasID && stale:
+		return !f.ownedBySibling(i) && i.ID == externalID && identity.SameName(b.Name, i.Name)
+	case !hasID && b != nil && !stale:
+		return !f.ownedBySibling(i) && identity.SameName(b.Name, i.Name) && i.Detail == b.Detail
+	default:
+		return !f.ownedBySibling(i) && e.kind.Single && identity.SameName(f.want.Name, i.Name) && i.Detail == f.want.Detail
 	}
-	return false
 }
 
 // planChanges returns the plan that creates, replaces or updates the object's own item.
@@ -154,18 +159,21 @@ func (e *external[T]) planChanges(mg T, f facts, own *Item) (plan, error) {
 	}
 	b := bindingOf(mg)
 	if own != nil {
-		bindingOutdated := !reflect.DeepEqual(b, b.updated(mg, e.team, f.want, *own))
+		// The binding stores the team, the wanted name, and how the server has normalised the values.
+		wantBinding := b.updated(mg, e.team, f.want, *own)
+		bindingOutdated := !reflect.DeepEqual(b, wantBinding)
 		idOutdated := meta.GetExternalName(mg) != fmt.Sprint(own.ID)
-		return plan{want: f.want, own: own, create: replace, update: !b.upToDate(f.want, *own), saveBinding: bindingOutdated || idOutdated}, nil
+		valuesDiffer := !b.upToDate(f.want, *own)
+		return plan{want: f.want, own: own, create: replace, update: valuesDiffer, saveBinding: bindingOutdated || idOutdated}, nil
 	}
 	conflict := e.conflict(f)
 	if conflict == nil {
 		return plan{want: f.want, create: true}, nil
 	}
 	if b.teamRecreated(e.team) {
-		// Remove the stale binding first, so that a user can adopt the conflicting item by setting its
-		// id. The next reconcile reports the conflict.
-		return plan{unbind: true}, nil
+		// A user resolves the conflict by setting the item's id as the external name, but isOwn distrusts
+		// an id with a stale binding. So remove the binding now. The next reconcile reports the conflict.
+		return plan{dropStaleBinding: true}, nil
 	}
 	return plan{}, conflict
 }

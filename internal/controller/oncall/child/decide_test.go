@@ -32,7 +32,7 @@ func (p plan) String() string {
 	if p.own != nil {
 		s = append(s, p.own.Name)
 	}
-	for action, needed := range map[string]bool{"create": p.create, "update": p.update, "save": p.saveBinding, "forget": p.unbind} {
+	for action, needed := range map[string]bool{"create": p.create, "update": p.update, "save": p.saveBinding, "forget": p.leaveTeam || p.dropStaleBinding} {
 		if needed {
 			s = append(s, action)
 		}

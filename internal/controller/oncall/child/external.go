@@ -18,8 +18,13 @@ import (
 )
 
 // external reconciles one object with its item: an escalation policy, switch or integration on the
-// server. The object's binding is an annotation that identifies the item. Observe reads the server
-// and decides on a plan, which Create, Update or Delete carries out.
+// server. Observe reads the server and decides on a plan, which Create, Update or Delete carries
+// out. In a plan, want is the item that the spec describes, and own is the object's item on the
+// server, or nil.
+//
+// The external name is the item's id. The binding is an annotation with the item's team, name and
+// other properties, which identify the item without an id. If the server has normalised the values,
+// such as a name to lower case, the binding also has both forms, so that they count as up to date.
 type external[T setup.Object] struct {
 	*Connector[T]
 
@@ -60,21 +65,24 @@ func (e *external[T]) Observe(ctx context.Context, mg T) (managed.ExternalObserv
 	switch {
 	case meta.WasDeleted(mg):
 		return managed.ExternalObservation{ResourceExists: p.own != nil, ResourceUpToDate: true}, nil
-	case p.unbind: // Update removes a binding to a previous team.
+	case p.leaveTeam || p.dropStaleBinding: // Update removes the binding.
 		return report.Outdated, nil
 	case p.create:
 		e.MarkCreating(mg)
 		return report.Absent, nil
 	}
-	e.items.Observed(*p.own)
+	e.items.Observed(*p.own) // Every other plan has an item.
 	if p.update {
 		return report.Outdated, nil
 	}
 	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !p.saveBinding}, nil
+	if p.saveBinding { // The item matches the spec, so Update only saves the binding and the id.
+		return report.Outdated, nil
+	}
+	return report.UpToDate, nil
 }
 
-// observeOnly reports the item whose id is the external name.
+// observeOnly reports the item whose id is the external name, or the team's single item.
 func (e *external[T]) observeOnly(mg T, items []Item) managed.ExternalObservation {
 	for _, i := range items {
 		if e.kind.Single || meta.GetExternalName(mg) == fmt.Sprint(i.ID) {
@@ -122,7 +130,9 @@ func (e *external[T]) Create(ctx context.Context, mg T) error {
 	}
 	i, err := e.items.Create(ctx)
 	if err != nil {
-		mayExist := isRetry || i.ID != 0 || terdut.IsUncertain(err)
+		createdDespiteError := i.ID != 0 // A later step failed, such as writing the webhook's Secret.
+		// The item may also exist if the response was lost, or if an earlier attempt has created it.
+		mayExist := createdDespiteError || terdut.IsUncertain(err) || isRetry
 		if !mayExist {
 			// Remove the binding (best effort), so that the object does not adopt an item with this name
 			// that a user creates later.
@@ -130,7 +140,7 @@ func (e *external[T]) Create(ctx context.Context, mg T) error {
 		}
 		return err
 	}
-	// If the server has normalised the values, such as a name to lower case, save that in the binding.
+	// The updated binding differs only if the server has normalised the values.
 	if updated := b.updated(mg, e.team, p.want, i); !reflect.DeepEqual(b, updated) {
 		_ = saveBinding(ctx, e.Kube, mg, updated, "") // If this fails, the next reconcile sends the same values again.
 	}
@@ -140,9 +150,9 @@ func (e *external[T]) Create(ctx context.Context, mg T) error {
 
 func (e *external[T]) Update(ctx context.Context, mg T) error {
 	p := e.plan
-	if p.unbind {
-		// The object has moved to another Team, or its team was recreated. Delete its item in the
-		// previous team, if there is one. The next reconcile starts as for a new object.
+	if p.leaveTeam || p.dropStaleBinding {
+		// The binding refers to a previous team: the object has moved, or its team was recreated. Only a
+		// move can have an item to delete. The next reconcile starts as for a new object.
 		if err := e.delete(ctx, p.own); err != nil {
 			return err
 		}
@@ -167,7 +177,8 @@ func (e *external[T]) Update(ctx context.Context, mg T) error {
 	}
 	e.MarkAvailable(mg, v1alpha1.ReasonInSync, "")
 	b := bindingOf(mg)
-	if updated := b.updated(mg, e.team, p.want, *current); p.saveBinding || !reflect.DeepEqual(b, updated) {
+	updated := b.updated(mg, e.team, p.want, *current) // It has the wanted name and any normalised values.
+	if p.saveBinding || !reflect.DeepEqual(b, updated) {
 		return saveBinding(ctx, e.Kube, mg, updated, fmt.Sprint(current.ID))
 	}
 	return nil

@@ -34,7 +34,7 @@ type Team struct {
 	incarnation string
 	// config is the provider config of the Team.
 	config credential.Owner
-	// leaving is true if the object now refers to another Team. Its item in this team is deleted.
+	// leaving is true if the object now refers to another Team, so its item here must be deleted.
 	leaving bool
 }
 
@@ -53,35 +53,32 @@ func waitErrorf(format string, args ...any) error {
 	return &waitError{message: fmt.Sprintf(format, args...)}
 }
 
-// teamOf returns the team of an object, or a waitError. If the spec now refers to another Team, it
-// returns the previous one until the item there is deleted. Endpoint, id and API key are from the
-// Secret in the provider's namespace, never from a spec or a status.
+// teamOf returns the team that this reconcile works in, or a waitError. An object can have two
+// Teams: the spec refers to one (specTeam), and its item was created in one (boundTeam). If they
+// differ, the object has moved, and teamOf returns boundTeam until the item there is deleted.
 func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, error) {
 	teams := &v1alpha1.TeamList{}
 	if err := c.Kube.List(ctx, teams, client.InNamespace(mg.GetNamespace())); err != nil {
 		return nil, fmt.Errorf("cannot list Teams: %w", err)
 	}
-	boundTeam := boundTeamOf(mg, teams.Items) // The Team that the item was created in.
-	deleted := meta.WasDeleted(mg)
-	if deleted && boundTeam != nil {
-		return c.connectTeam(ctx, boundTeam)
+	if meta.WasDeleted(mg) {
+		return c.teamOfDeleted(ctx, mg, teams.Items)
 	}
 	specTeam, err := specTeamOf(mg, teams.Items)
 	if err != nil {
 		return nil, err
 	}
-	if deleted { // There is no bound Team, but the external name can refer to an item.
-		return c.connectTeam(ctx, specTeam)
-	}
-	const policiesEnabled = true
-	mayDelete := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies()).ShouldDelete()
+	boundTeam := boundTeamOf(mg, teams.Items)
 	moved := boundTeam != nil && boundTeam.GetUID() != specTeam.GetUID()
-	if moved && mayDelete { // If the policies forbid deleting, the item remains in the previous team.
-		team, err := c.connectTeam(ctx, boundTeam)
-		if err == nil {
-			team.leaving = true
+	const policiesEnabled = true
+	mayDeleteItem := managed.NewManagementPoliciesResolver(policiesEnabled, mg.GetManagementPolicies()).ShouldDelete()
+	if moved && mayDeleteItem { // If the management policies forbid that, the item remains in boundTeam.
+		previous, err := c.connectTeam(ctx, boundTeam)
+		if err != nil {
+			return nil, err
 		}
-		return team, err
+		previous.leaving = true
+		return previous, nil
 	}
 	if meta.WasDeleted(specTeam) {
 		return nil, waitErrorf("Team %q is being deleted", specTeam.Name)
@@ -91,6 +88,19 @@ func (c *Connector[T]) teamOf(ctx context.Context, mg setup.Object) (*Team, erro
 		return nil, err
 	}
 	return team, c.checkAllowed(ctx, team)
+}
+
+// teamOfDeleted returns the team from which the item of a deleted object must be deleted.
+func (c *Connector[T]) teamOfDeleted(ctx context.Context, mg setup.Object, teams []v1alpha1.Team) (*Team, error) {
+	if boundTeam := boundTeamOf(mg, teams); boundTeam != nil {
+		return c.connectTeam(ctx, boundTeam)
+	}
+	// The external name can still be the id of an item in the Team of the spec.
+	specTeam, err := specTeamOf(mg, teams)
+	if err != nil {
+		return nil, err
+	}
+	return c.connectTeam(ctx, specTeam)
 }
 
 // boundTeamOf returns the Team that the object's item was created in, or nil. The object's binding
@@ -130,7 +140,9 @@ func specTeamOf(mg client.Object, teams []v1alpha1.Team) (*v1alpha1.Team, error)
 	return nil, waitErrorf("more than one Team has the labels %s: %s", selector, strings.Join(names, ", "))
 }
 
-// connectTeam returns a Team with a client, or a waitError if it has no API key. It need not be Ready.
+// connectTeam returns a Team with a client, or a waitError if it has no API key. The Team need not
+// be Ready. Endpoint, id and API key are from the Secret in the provider's namespace, never from a
+// spec or a status.
 func (c *Connector[T]) connectTeam(ctx context.Context, o *v1alpha1.Team) (*Team, error) {
 	cred, err := c.credentials.Team(ctx, o)
 	if err != nil {

@@ -83,8 +83,9 @@ func (s *switches) Observed(i child.Item) {
 	s.mg.Status.AtProvider = v1alpha1.DeadmanSwitchObservation{SwitchID: i.ID, TeamID: s.team.ID, Name: i.Name}
 }
 
-// item converts a switch. The controller compares Values to decide whether to update it. It uses
-// Name and Detail only to find a switch whose id is unknown, after an interrupted create.
+// item converts a switch. The controller compares Values to decide whether to update it. After an
+// interrupted create, it finds the switch by Name and Detail. It also uses Name to detect conflicts
+// with other switches, and for the status.
 func item(id int64, p terdut.DeadmanSwitchParameters) child.Item {
 	timeout, canonicalMatcher := time.Duration(p.Timeout).String(), terdut.CanonicalMatcher(p.Matcher)
 	if p.Name == "" {

@@ -81,17 +81,23 @@ func (n *integrations) name() string {
 	return ptr.Deref(n.mg.Spec.ForProvider.Name, n.mg.Name)
 }
 
-// Check requests a replacement if the webhook was never stored or the kind has changed. own is the
-// object's integration on the server, or nil.
+// Check reports whether own, the object's integration on the server (or nil), must be replaced.
 func (n *integrations) Check(own *child.Item) (replace bool, err error) {
-	createFinished := own != nil && meta.GetExternalName(n.mg) != ""
-	if !createFinished {
-		if n.secret.ownedByOther {
-			return false, n.secretConflict()
-		}
-		createInterrupted := own != nil // It exists, but its id is not in the external name.
-		return createInterrupted && !n.secret.writtenFor(own.ID), nil
+	switch {
+	case own != nil && meta.GetExternalName(n.mg) != "":
+		return n.checkExisting(own)
+	case n.secret.ownedByOther: // A new webhook could not be stored.
+		return false, n.secretConflict()
+	case own == nil:
+		return false, nil
 	}
+	// The integration exists, but its id is not in the external name, so the create was interrupted.
+	// Keep the integration only if its webhook reached the Secret.
+	return !n.secret.writtenFor(own.ID), nil
+}
+
+// checkExisting is Check for an integration whose id is in the external name.
+func (n *integrations) checkExisting(own *child.Item) (replace bool, err error) {
 	if n.secret.lostWebhook(own.ID) {
 		return false, report.Blocked(v1alpha1.ReasonWebhookSecretLost,
 			"Secret %q or its content was deleted, and the server does not show the webhook again: delete this object and create it again",
@@ -101,8 +107,10 @@ func (n *integrations) Check(own *child.Item) (replace bool, err error) {
 		n.replaced = own
 		return true, nil
 	}
-	neverStored := !n.secret.complete // A webhook that was stored and then lost is handled above.
-	return neverStored, nil
+	// The webhook is not lost, so a Secret without URL and key is only reserved. For example, a create
+	// was interrupted before it stored the webhook, and a user has then set the external name.
+	onlyReserved := !n.secret.complete
+	return onlyReserved, nil
 }
 
 func (n *integrations) Create(ctx context.Context) (child.Item, error) {

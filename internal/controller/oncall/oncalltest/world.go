@@ -51,7 +51,8 @@ type World struct {
 	// Kube is the cluster as its users see it.
 	Kube client.WithWatch
 
-	// Wire, Manager and Options belong to the provider that runs now.
+	// Wire, Manager and Options belong to the provider that runs now. Wire intercepts its requests to
+	// the cluster and the server, counts the writes, and can kill the provider after one of them.
 	Wire    *Wire
 	Manager ctrl.Manager
 	Options setup.Options
@@ -91,8 +92,8 @@ func New(t *testing.T) *World {
 
 // Start starts another provider. It does not have the memory of the previous one.
 func (w *World) Start() {
-	w.Wire = &Wire{}
-	wire := w.Wire
+	wire := &Wire{} // This provider keeps its own Wire, even after the next Start replaces w.Wire.
+	w.Wire = wire
 	kube := setup.NewClient(wire.client(w.Kube))
 	clients := connect.NewTerdut()
 	clients.Adjust = func(c *terdut.Config) {

@@ -28,32 +28,46 @@ func (e *external) Delete(ctx context.Context, mg *v1alpha1.Team) error {
 // because then the server may never come back: at once if there is no API key, or after the grace
 // period if the server cannot be used.
 func (e *external) deleteOrOrphan(ctx context.Context, mg *v1alpha1.Team) error {
-	configDeleted := connect.IsMissingServer(e.configErr) || (e.server != nil && e.server.Deleting)
+	configTerminating := e.server != nil && e.server.Deleting // The config or its Bootstrap is being deleted.
+	mayOrphan := connect.IsMissingServer(e.configErr) || configTerminating
 	if e.configErr != nil {
-		// Fall back to the key of the Bootstrap, the resource that manages the provider's own account.
+		// The config is not usable. Use the key of the Bootstrap, which manages the provider's own account.
 		fallback, err := e.oncall.ServerOf(ctx, e.cred)
 		if err != nil {
 			return err
 		}
-		e.server = fallback // It is nil if that key is gone, too.
+		if fallback == nil {
+			return e.orphanOrFailWithoutKey(mg, mayOrphan)
+		}
+		e.server = fallback // deleteFromServer uses it.
 	}
-	hasKey := e.server != nil
-	err := e.configErr // Without a key, this is why the deletion fails.
-	if hasKey {
-		err = e.deleteFromServer(ctx, mg)
-	}
-	isOutage := err != nil && cannotUseServer(err)
-	if !isOutage {
+	err := e.deleteFromServer(ctx, mg)
+	if !cannotUseServer(err) { // The deletion has succeeded, or has failed for another reason.
 		e.outages.Reset(e.cred.Endpoint) // The next outage starts a new grace period.
-	} else if configDeleted && (!hasKey || e.outages.GracePeriodExpired(e.cred.Endpoint)) {
+		return err
+	}
+	if mayOrphan && e.outages.GracePeriodExpired(e.cred.Endpoint) {
 		e.Orphaned(mg, err)
 		return nil
 	}
 	return err
 }
 
+// orphanOrFailWithoutKey handles a deletion for which neither the config nor the Bootstrap has a key.
+func (e *external) orphanOrFailWithoutKey(mg *v1alpha1.Team, mayOrphan bool) error {
+	if !cannotUseServer(e.configErr) { // Other errors of the config are not an outage, and never orphan.
+		e.outages.Reset(e.cred.Endpoint)
+		return e.configErr
+	}
+	if mayOrphan {
+		e.Orphaned(mg, e.configErr)
+		return nil
+	}
+	return e.configErr
+}
+
 // cannotUseServer reports whether the server does not respond or refuses the key, or whether the
-// provider config is not usable.
+// provider config is not usable. It returns false for nil.
 func cannotUseServer(err error) bool {
 	keyRefused := terdut.IsUnauthorized(err) || terdut.IsForbidden(err)
 	r := connect.ReasonOf(err, "")
@@ -93,7 +107,8 @@ func (e *external) deleteFromServer(ctx context.Context, mg *v1alpha1.Team) erro
 	if team == nil && accountRemoved {
 		return nil
 	}
-	// The next reconcile deletes again. Despite its reason, this is not an outage for cannotUseServer.
+	// The next reconcile deletes again. ReasonUnreachable is only the reason of the condition.
+	// terdut.IsUnreachable does not match it, so this error never leads to orphaning.
 	return connect.WithReason(errors.New("the team or its service account still exists after it was deleted"), v1alpha1.ReasonUnreachable)
 }
 
