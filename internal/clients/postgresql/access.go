@@ -53,7 +53,7 @@ type LoginSpec struct {
 	Owner string
 }
 
-// Exceeds reports whether the role of an additional login was granted more than an access.
+// Exceeds reports whether the role of an additional login was granted more than the access a.
 func (f *Facts) Exceeds(a Access) bool {
 	if f.Role == nil || a == AccessOwner {
 		return false
@@ -61,6 +61,14 @@ func (f *Facts) Exceeds(a Access) bool {
 	granted := cmp.Or(f.RoleRow, &RegistryRow{}).Access
 	losesWrite := granted == AccessReadWrite && a == AccessReadOnly
 	return f.Role.MemberOfOwner || granted == AccessOwner || losesWrite
+}
+
+// ForgetAccess replaces AccessOwner with AccessReadWrite in the registry. Call it after the revocation of
+// a login with AccessOwner. That login may have granted itself write privileges, so Exceeds must stay
+// true for AccessReadOnly.
+func (i *Instance) ForgetAccess(ctx context.Context, r Reservation) error {
+	const sql = "UPDATE " + registryTable + " SET access = 'ReadWrite' WHERE kind = 'role' AND name = $1"
+	return i.write(ctx, r, func(s *session) error { return s.exec(ctx, OpRegister, r.Role, sql, r.Role) })
 }
 
 // EnsureLogin reserves the role, which is an additional login of the reserved database, and creates
@@ -96,18 +104,14 @@ func (i *Instance) EnsureLogin(ctx context.Context, r Reservation, spec LoginSpe
 	return i.changeAccess(ctx, r, spec, ownerCredential)
 }
 
-// ForgetAccess records that a revoked login no longer has AccessOwner. It stores ReadWrite: the login may
-// have granted itself write privileges, so a later change to ReadOnly must still count as a demotion.
-func (i *Instance) ForgetAccess(ctx context.Context, r Reservation) error {
-	const sql = "UPDATE " + registryTable + " SET access = 'ReadWrite' WHERE kind = 'role' AND name = $1"
-	return i.write(ctx, r, func(s *session) error { return s.exec(ctx, OpRegister, r.Role, sql, r.Role) })
-}
-
 // demote changes the privileges of a login that has more than the access of the spec.
 func (i *Instance) demote(ctx context.Context, r Reservation, spec LoginSpec, ownerCredential Credential) error {
 	f, err := i.Observe(ctx, r.Names)
-	if err != nil || !f.Exceeds(spec.Access) {
+	if err != nil {
 		return err
+	}
+	if !f.Exceeds(spec.Access) {
+		return nil
 	}
 	// The membership ends first. Otherwise REVOKE would not remove what the login has granted to others.
 	err = i.alterRole(ctx, r, func(s *session, f *Facts) error { return s.leaveOwner(ctx, f, spec.Owner) })
@@ -182,24 +186,31 @@ type AccessCheck struct {
 const closedSchemaSQL = `SELECT nspname FROM pg_namespace
 	WHERE nspname !~ '^pg_' AND has_schema_privilege($2::name, oid, 'CREATE') AND NOT has_schema_privilege($1::name, oid, 'USAGE') ORDER BY 1 LIMIT 1`
 
-// excessSQL describes the objects that the roles $1 own, and their effective privileges beyond the wanted
-// object types $2 and privileges $3. It ignores the objects of administrators, which include those of the
-// system and of most extensions. Every role can own large objects and default privileges, so they do not count.
+// effectiveSQL selects what the roles in the table "roles" can do in the database "db", also through PUBLIC.
+const effectiveSQL = `SELECT 'DATABASE', quote_ident(datname), datdba, 'CREATE' FROM db, roles r WHERE has_database_privilege(r.oid, db.oid, 'CREATE')
+	UNION SELECT 'SCHEMA', quote_ident(nspname), nspowner, 'CREATE' FROM pg_namespace n, roles r WHERE has_schema_privilege(r.oid, n.oid, 'CREATE')
+	UNION SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%s.%I', relnamespace::regnamespace, relname), relowner, p
+		FROM pg_class c, roles r,
+			-- p is each privilege that exists for this type of object. The default ACL is only used as a list of them.
+			aclexplode(acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner)) possible (grantor, grantee, p)
+		WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence <> 't' AND CASE
+			WHEN relkind = 'S' THEN has_sequence_privilege(r.oid, c.oid, p)
+			-- These can be granted on single columns. So can SELECT, but every access includes it, so it is never excess.
+			WHEN p IN ('INSERT', 'UPDATE', 'REFERENCES') THEN has_any_column_privilege(r.oid, c.oid, p)
+			ELSE has_table_privilege(r.oid, c.oid, p) END`
+
+// excessSQL describes what the logins $1 have beyond their access: objects that they own, and extra
+// privileges. $2 and $3 are the pairs of object type and privilege that the access includes.
 const excessSQL = `WITH logins AS (SELECT oid FROM pg_roles WHERE rolname = ANY($1::text[])),
 	roles AS (SELECT DISTINCT r.oid FROM pg_roles r, logins l WHERE pg_has_role(l.oid, r.oid, 'MEMBER')), -- The logins and their groups.
 	db AS (SELECT oid, datname, datdba FROM pg_database WHERE datname = current_database()),
-	effective (type, name, owner, privilege) AS ( -- What these roles can do, also through PUBLIC.
-		SELECT 'DATABASE', quote_ident(datname), datdba, 'CREATE' FROM db, roles r WHERE has_database_privilege(r.oid, db.oid, 'CREATE')
-		UNION SELECT 'SCHEMA', quote_ident(nspname), nspowner, 'CREATE' FROM pg_namespace n, roles r WHERE has_schema_privilege(r.oid, n.oid, 'CREATE')
-		UNION SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%s.%I', relnamespace::regnamespace, relname), relowner, p
-			FROM pg_class c, roles r, aclexplode(acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner)) a (grantor, grantee, p)
-			WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence <> 't' AND CASE
-				WHEN relkind = 'S' THEN has_sequence_privilege(r.oid, c.oid, p)
-				WHEN p IN ('INSERT', 'UPDATE', 'REFERENCES') THEN has_any_column_privilege(r.oid, c.oid, p)
-				ELSE has_table_privilege(r.oid, c.oid, p) END)
+	effective (type, name, owner, privilege) AS (` + effectiveSQL + `)
+	-- Owned objects. Every role can own large objects and default privileges, so they do not count.
 	SELECT format('ownership of %s %s', o.type, o.identity) FROM pg_shdepend JOIN db ON db.oid = dbid, pg_identify_object(classid, objid, 0) o
 		WHERE deptype = 'o' AND refobjid IN (TABLE logins) AND o.type NOT IN ('large object', 'default acl') AND coalesce(o.schema, '') !~ '^pg_temp'
-	UNION SELECT format('%s on %s %s', string_agg(privilege, ', ' ORDER BY privilege), lower(type), name) FROM effective JOIN pg_roles o ON o.oid = owner
+	UNION
+	-- Extra privileges. Objects of administrators do not count. They include those of the system and of most extensions.
+	SELECT format('%s on %s %s', string_agg(privilege, ', ' ORDER BY privilege), lower(type), name) FROM effective JOIN pg_roles o ON o.oid = owner
 		WHERE NOT rolsuper AND NOT rolcreaterole AND owner NOT IN (TABLE logins) AND (type, privilege) NOT IN (SELECT * FROM unnest($2::text[], $3::text[]))
 		GROUP BY type, name
 	ORDER BY 1 LIMIT 5`
@@ -271,25 +282,27 @@ func (s *session) setRole(ctx context.Context, owner string) error {
 	return s.call(ctx, OpLogin, s.database, "SELECT set_config('role', $1, false)", owner)
 }
 
-// accessSQL returns the changes that give role $1 the wanted explicit privileges. $3 and $4 are pairs of
-// object type and privilege. They are empty if the role loses all access. It ignores objects that the
-// owner role $2 cannot grant, and privileges that others have granted.
+// grantableSQL, a part of accessSQL, selects the objects on which the owner role $2 can grant privileges.
+const grantableSQL = `SELECT 'DATABASE', quote_ident(datname), datacl FROM pg_database WHERE datname = current_database()
+	UNION ALL SELECT 'SCHEMA', quote_ident(nspname), nspacl FROM pg_namespace
+		WHERE nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, nspowner, 'USAGE')
+	UNION ALL SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%I.%I', nspname, relname), relacl
+		FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+		WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, relowner, 'USAGE')
+	-- The provider never grants privileges on functions. It only revokes them when the role loses all access.
+	UNION ALL SELECT 'ROUTINE', format('%I.%I(%s)', nspname, proname, pg_get_function_identity_arguments(p.oid)), proacl
+		FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
+		WHERE cardinality($3::text[]) = 0 AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, proowner, 'USAGE')
+	-- An empty name stands for the default privileges of future objects.
+	UNION ALL SELECT t.type, '', (SELECT defaclacl FROM pg_default_acl JOIN pg_roles r ON r.oid = defaclrole
+			WHERE rolname = $2::name AND defaclnamespace = 0 AND defaclobjtype = t.code)
+		FROM (VALUES ('TABLE', 'r'::"char"), ('SEQUENCE', 'S'), ('SCHEMA', 'n')) t (type, code)`
+
+// accessSQL compares the privileges of login $1 with the wanted ones. It returns a GRANT for wanted minus
+// granted, and a REVOKE for granted minus wanted. Only grants by the owner role $2 count.
+// $3 and $4 are the wanted pairs of object type and privilege. They are empty if the login loses all access.
 const accessSQL = `WITH pairs AS (SELECT * FROM unnest($3::text[], $4::text[]) w (type, privilege)),
-	objects (type, name, acl) AS (
-		SELECT 'DATABASE', quote_ident(datname), datacl FROM pg_database WHERE datname = current_database()
-		UNION ALL SELECT 'SCHEMA', quote_ident(nspname), nspacl FROM pg_namespace
-			WHERE nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, nspowner, 'USAGE')
-		UNION ALL SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, format('%I.%I', nspname, relname), relacl
-			FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
-			WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, relowner, 'USAGE')
-		-- The provider never grants privileges on functions. It only revokes them when the role loses all access.
-		UNION ALL SELECT 'ROUTINE', format('%I.%I(%s)', nspname, proname, pg_get_function_identity_arguments(p.oid)), proacl
-			FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
-			WHERE cardinality($3::text[]) = 0 AND nspname !~ '^(pg_|information_schema$)' AND pg_has_role($2::name, proowner, 'USAGE')
-		-- An empty name stands for the default privileges of future objects.
-		UNION ALL SELECT t.type, '', (SELECT defaclacl FROM pg_default_acl JOIN pg_roles r ON r.oid = defaclrole
-				WHERE rolname = $2::name AND defaclnamespace = 0 AND defaclobjtype = t.code)
-			FROM (VALUES ('TABLE', 'r'::"char"), ('SEQUENCE', 'S'), ('SCHEMA', 'n')) t (type, code)),
+	objects (type, name, acl) AS (` + grantableSQL + `),
 	granted AS (SELECT type, name, privilege_type AS privilege FROM objects, aclexplode(acl) a JOIN pg_roles r ON r.oid = a.grantee
 		WHERE rolname = $1::name AND pg_has_role($2::name, a.grantor, 'USAGE')),
 	granted_on_columns AS (SELECT 'TABLE', format('%I.%I', nspname, relname), privilege_type -- REVOKE for a table includes its columns.
@@ -300,10 +313,12 @@ const accessSQL = `WITH pairs AS (SELECT * FROM unnest($3::text[], $4::text[]) w
 	changes AS (
 		SELECT 'GRANT' AS verb, * FROM (TABLE wanted EXCEPT TABLE granted) g
 		UNION ALL SELECT 'REVOKE', * FROM ((TABLE granted UNION TABLE granted_on_columns) EXCEPT TABLE wanted) r),
-	by_object AS (SELECT verb, type, name, string_agg(privilege, ', ' ORDER BY privilege) AS privileges, row_number() OVER (ORDER BY name) / 500 AS batch
+	by_object AS (SELECT verb, type, name, string_agg(privilege, ', ' ORDER BY privilege) AS privileges,
+			name = '' AS for_future_objects, row_number() OVER (ORDER BY name) / 500 AS batch
 		FROM changes GROUP BY verb, type, name)
-	-- A row is one statement: for up to 500 objects, or for default privileges.
-	SELECT verb, type, privileges, string_agg(name, ', ' ORDER BY name) FROM by_object GROUP BY verb, type, privileges, name = '', batch ORDER BY 1 DESC, 2, 3`
+	-- A row is one statement: for a batch of up to 500 objects, or for the default privileges of future objects.
+	SELECT verb, type, privileges, string_agg(name, ', ' ORDER BY name) FROM by_object GROUP BY verb, type, privileges, for_future_objects, batch
+	ORDER BY verb DESC /* REVOKE before GRANT */, type, privileges`
 
 // accessChanges returns the statements that a login needs to have the access of the spec. Without
 // an access, it returns those that revoke everything.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgerrcode"
@@ -104,9 +105,10 @@ func (i *Instance) Inspect(ctx context.Context, user Credential, n Names, spec C
 
 // EnsureContent logs in as the owner role or as its second login, which proves the password. In the
 // same session, it creates the schemas, and then creates, updates and moves extensions in the given
-// order. It never drops anything.
+// order. It never drops anything. If the owner cannot create tables in schema public, the management
+// role then grants that privilege: see grantPublic.
 //
-// The returned error is about the login. If an extension fails, the others are still tried.
+// An error means that the password is not proven. Failures after that are in the ContentResult.
 //
 // The scripts of extensions can call functions that the tenant created. So they run with the
 // privileges of the owner role. SET ROLE from a role with more privileges is not safe, because such a
@@ -123,41 +125,62 @@ func (i *Instance) EnsureContent(ctx context.Context, r Reservation, password st
 	if f.Database != nil {
 		owner = f.Database.Owner
 	}
-
-	var deadline time.Time // asUser can retry. All attempts share the deadline of the first one.
-	loggedIn := false
-	sessionErr := i.asUser(ctx, Credential{r.Role, password}, r.Database, func(s *session) (err error) {
-		if !loggedIn {
-			loggedIn, deadline = true, time.Now().Add(extensionsTimeout)
-		}
-		// A function of the tenant can catch the statement timeout. So the client has a deadline, too.
-		ctx, cancel := context.WithDeadline(ctx, deadline)
-		defer cancel()
-		if out.SchemaErr = s.setRole(ctx, owner); out.SchemaErr != nil {
-			return out.SchemaErr
-		}
-		out.SchemaErr = s.ensureSchemas(ctx, spec.Schemas)
-		if len(spec.Extensions) == 0 {
-			return nil
-		}
-		out.Extensions, err = s.ensureExtensions(ctx, spec.Extensions)
-		return err
-	})
-	atLimit := errors.Is(sessionErr, ErrLoginAtLimit) // The server checks the password before the limit.
-	if passwordProven := loggedIn || atLimit; !passwordProven {
-		return out, sessionErr
-	}
-	// The login worked. So sessionErr is reported for the extensions or schemas that it prevented.
-	if sessionErr != nil && len(spec.Extensions) > 0 {
-		out.Extensions = []ExtensionResult{{Err: sessionErr}}
-	}
-	if atLimit && len(spec.Schemas) > 0 {
-		out.SchemaErr = sessionErr
-	}
-	if errors.Is(out.SchemaErr, errPublicDenied) {
+	out, err = i.ensureContentAsUser(ctx, Credential{r.Role, password}, r.Database, owner, spec)
+	if err == nil && errors.Is(out.SchemaErr, errPublicDenied) {
 		out.SchemaErr = i.grantPublic(ctx, r.Database, owner, f.Imported())
 	}
-	return out, nil
+	return out, err
+}
+
+// ensureContentAsUser logs in and applies the spec. It returns an error only if the password is not proven.
+func (i *Instance) ensureContentAsUser(ctx context.Context, user Credential, database, owner string, spec ContentSpec) (out ContentResult, err error) {
+	// A function of the tenant can catch the statement timeout, so the client has a deadline, too.
+	// It starts at the first login, and also covers the retries of asUser.
+	deadline := sync.OnceValue(func() time.Time { return time.Now().Add(extensionsTimeout) })
+	loggedIn := false
+	err = i.asUser(ctx, user, database, func(s *session) (err error) {
+		loggedIn = true
+		ctx, cancel := context.WithDeadline(ctx, deadline())
+		defer cancel()
+		out, err = s.ensureContent(ctx, owner, spec)
+		return err
+	})
+	switch {
+	case err == nil:
+		return out, nil
+	case errors.Is(err, ErrLoginAtLimit): // The password is proven, because the server checks it before the limit.
+		if len(spec.Schemas) > 0 {
+			out.SchemaErr = err
+		}
+		out.Extensions = failAll(spec.Extensions, err)
+		return out, nil
+	case loggedIn: // The session stopped early. out already has the result for the schemas.
+		out.Extensions = failAll(spec.Extensions, err)
+		return out, nil
+	default: // The login failed.
+		return out, err
+	}
+}
+
+// failAll returns one result that stands for all extensions, or nil if there are none.
+func failAll(specs []ExtensionSpec, err error) []ExtensionResult {
+	if len(specs) == 0 {
+		return nil
+	}
+	return []ExtensionResult{{Err: err}}
+}
+
+// ensureContent applies the spec as the owner role. It returns an error if it stops before the extensions
+// have their results. The result for the schemas is valid even then.
+func (s *session) ensureContent(ctx context.Context, owner string, spec ContentSpec) (out ContentResult, err error) {
+	if err := s.setRole(ctx, owner); err != nil {
+		return ContentResult{SchemaErr: err}, err
+	}
+	out.SchemaErr = s.ensureSchemas(ctx, spec.Schemas)
+	if len(spec.Extensions) > 0 {
+		out.Extensions, err = s.ensureExtensions(ctx, spec.Extensions)
+	}
+	return out, err
 }
 
 func (s *session) missingSchemas(ctx context.Context, schemas []string) ([]string, error) {
@@ -312,18 +335,19 @@ func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current 
 	if err := cmp.Or(validateName("extension", x.Name), validateName("schema", schema)); err != nil {
 		return err
 	}
-	var op Op // The first statement that is needed. A move can also follow an update.
-	switch {
-	case current.Satisfies(x):
+	if current.Satisfies(x) {
 		return nil
-	case current.Name == "":
-		op = OpCreateExtension
-	case x.Version != "" && x.Version != current.Version:
-		op = OpUpdateExtension
-	default:
-		op = OpMoveExtension
 	}
-	fixedSchema, err := s.checkExtension(ctx, op, x, current)
+	needsCreate := current.Name == ""
+	needsUpdate := !needsCreate && x.Version != "" && x.Version != current.Version
+	needsMove := !needsCreate && x.Schema != "" && x.Schema != current.Schema
+	firstOp := OpMoveExtension
+	if needsCreate {
+		firstOp = OpCreateExtension
+	} else if needsUpdate {
+		firstOp = OpUpdateExtension
+	}
+	fixedSchema, err := s.checkExtension(ctx, firstOp, x, current)
 	if err != nil {
 		return err
 	}
@@ -334,12 +358,11 @@ func (s *session) ensureExtension(ctx context.Context, x ExtensionSpec, current 
 	if x.Version != "" {
 		create += " VERSION " + ident(x.Version)
 	}
-	move := op != OpCreateExtension && x.Schema != "" && x.Schema != current.Schema
 	err = s.apply(ctx, x.Name,
-		step{op == OpCreateExtension, op, create},
-		step{op == OpUpdateExtension, op, alter + " UPDATE TO " + ident(x.Version)},
-		step{move && current.Relocatable, OpMoveExtension, alter + " SET SCHEMA " + ident(x.Schema)})
-	if err == nil && move && !current.Relocatable {
+		step{needsCreate, OpCreateExtension, create},
+		step{needsUpdate, OpUpdateExtension, alter + " UPDATE TO " + ident(x.Version)},
+		step{needsMove && current.Relocatable, OpMoveExtension, alter + " SET SCHEMA " + ident(x.Schema)})
+	if err == nil && needsMove && !current.Relocatable {
 		return errorf(ErrUnsupported, "cannot move extension %q: it is in schema %q and cannot be moved", x.Name, current.Schema)
 	}
 	return err

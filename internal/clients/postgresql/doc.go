@@ -30,19 +30,22 @@
 //     object exists, or that the rows already have this owner.
 //   - CREATE ROLE and the OID in its row are one transaction. So if a role exists but its row
 //     has no OID, another client has created it after the reservation.
-//   - CREATE DATABASE cannot run in a transaction. If a database exists but its row has no OID,
-//     the provider has created it only if the registered role owns it. Only a management role, a
-//     superuser or a member of that role can create such a database. Neither the role nor its
-//     members, which are logins of the provider, have CREATEDB. An advisory lock prevents that
-//     another process of the provider creates a database for a deleted row.
+//   - CREATE DATABASE cannot run in a transaction, so a database can exist while its row has no OID.
+//     The provider accepts that database as its own if the registered role owns it. This is safe,
+//     because a tenant cannot create it: neither that role nor the logins that are its members have
+//     CREATEDB. Only a management role or a superuser can.
+//   - CREATE DATABASE runs under an advisory lock. Otherwise one process of the provider could create
+//     the database after another process has deleted its row.
 //   - A new database does not allow connections until PUBLIC has lost its privileges. After an
 //     interruption, the database has drift, which the next update corrects.
 //   - A drop removes the object first, and then its row. A row without an object is deleted.
 //
-// # Restored clusters
+// # Restored Kubernetes clusters
 //
-// A cluster that was restored from a backup has the same identities as the original, so the
-// registry cannot distinguish them. Each change checks a Heartbeat first. A restored copy can read.
+// A Kubernetes cluster that was restored from a backup has the same UIDs as the original, so the
+// registry sees both as the same owner. To tell them apart, the provider regularly writes a timestamp,
+// the Heartbeat, to its provider config and to the registry. A copy finds a newer timestamp in the
+// registry than its own. It can still read, but each change fails with an ErrRestoredCopy.
 //
 // # Secrets
 //

@@ -22,9 +22,11 @@ const MaxNameBytes = 63
 
 // Names are those of a database and its owner role.
 type Names struct {
-	Database, Role string
-	// Second is the second login, or empty. Rotations alternate between the owner role and this role,
-	// which is a member of the owner role. Its sessions act as the owner role.
+	Database string
+	// Role is the owner role. In an operation on an additional login, it is the role of that login.
+	Role string
+	// Second is the second login, or empty. Rotations alternate between Role and this role, which is
+	// a member of Role. Its sessions act like those of Role.
 	Second string
 }
 
@@ -95,8 +97,8 @@ type RoleFacts struct {
 	// Privileges are those that the role of a tenant must not have: SUPERUSER, CREATEDB,
 	// CREATEROLE, REPLICATION and BYPASSRLS.
 	Privileges []string
-	// SessionsActAsOwner is always true for Names.Role. It is true for Names.Second if its sessions
-	// switch to the owner role at login, and have the same settings.
+	// SessionsActAsOwner is always true for Names.Role. It is true for Names.Second if that is a
+	// member of Names.Role, switches its role at login, and has the same settings.
 	SessionsActAsOwner bool
 	// MemberOfOwner is true if the owner role of the database was granted to the role, directly or not.
 	MemberOfOwner bool
@@ -258,8 +260,21 @@ func (i *Instance) DatabasesOf(ctx context.Context, controlPlane, holder string)
 		"SELECT name FROM "+registryTable+" WHERE kind = 'database' AND control_plane = $1 AND holder = $2 ORDER BY name", controlPlane, holder)
 }
 
-// factsSQL selects a row for each role in $1: first the owner role, then the second login. In each row, r
-// is that role, o is the owner role, and d is database $2. $3 is the privilege that allows SET ROLE.
+// These conditions are parts of factsSQL. They compare the second login r with main, which is Names.Role.
+const (
+	isMemberSQL = `pg_has_role(r.oid, main.oid, 'USAGE') AND pg_has_role(r.oid, main.oid, $3)`
+	// switchesRoleSQL is true if r has exactly one setting "role", and that names main. If main is a
+	// member of the database's owner (a login with AccessOwner), it must name that owner instead.
+	switchesRoleSQL = `ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
+			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%')
+		= ARRAY['role=' || CASE WHEN pg_has_role(main.oid, d.datdba, 'MEMBER') THEN pg_get_userbyid(d.datdba) ELSE main.rolname END]`
+	// sameSettingsSQL is true if no setting occurs for only one of the two roles.
+	sameSettingsSQL = `NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, main.oid) AND s.setdatabase IN (0, d.oid)
+		GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2)`
+)
+
+// factsSQL selects a row for each role in $1: Names.Role, and then Names.Second. In each row, r is that
+// role, main is Names.Role, and d is database $2. $3 is the privilege that allows SET ROLE.
 // Missing objects have the OID 0. The expiry of passwords is limited to dates that a status can have.
 const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS is_manager,
 	coalesce(pg_has_role(r.oid, 'USAGE')
@@ -277,31 +292,30 @@ const factsSQL = `SELECT now(), wanted.role, current_user = wanted.role::name AS
 	array_remove(ARRAY[CASE WHEN r.rolsuper THEN 'SUPERUSER' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
 		CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolreplication THEN 'REPLICATION' END,
 		CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END], NULL) AS privileges,
-	coalesce(r.oid = o.oid OR (pg_has_role(r.oid, o.oid, 'USAGE') AND pg_has_role(r.oid, o.oid, $3) -- r is o, or a member of o.
-		-- Its sessions switch to o, or to the owner of the database if o is a login with the access Owner.
-		AND ARRAY(SELECT c FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) c
-			WHERE s.setrole = r.oid AND s.setdatabase IN (0, d.oid) AND c LIKE 'role=%') =
-				ARRAY['role=' || CASE WHEN pg_has_role(o.oid, d.datdba, 'MEMBER') THEN pg_get_userbyid(d.datdba) ELSE o.rolname END]
-		AND NOT EXISTS (SELECT FROM (` + settingsSQL + `) s WHERE s.setrole IN (r.oid, o.oid) AND s.setdatabase IN (0, d.oid) -- No setting is only on r or o.
-			GROUP BY s.setdatabase, s.name, s.value HAVING count(*) < 2)), false) AS sessions_act_as_owner,
+	coalesce(r.oid = main.oid OR (` + isMemberSQL + ` AND ` + switchesRoleSQL + ` AND ` + sameSettingsSQL + `), false) AS sessions_act_as_owner,
 	coalesce(r.oid <> d.datdba AND pg_has_role(r.oid, d.datdba, 'MEMBER'), false) AS member_of_owner,
 	EXISTS (SELECT FROM pg_auth_members m JOIN pg_roles x ON x.oid = m.member WHERE m.roleid = r.oid AND NOT x.rolcreaterole) AS has_members,
 	coalesce(has_database_privilege(r.oid, d.oid, 'CONNECT'), false) AS can_connect,
 	CASE WHEN NOT r.rolcanlogin THEN EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) ELSE false END AS sessions_remain
 	FROM unnest($1::text[]) WITH ORDINALITY wanted (role, n) LEFT JOIN pg_roles r ON r.rolname = wanted.role::name
-	LEFT JOIN pg_roles o ON o.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2
+	LEFT JOIN pg_roles main ON main.rolname = ($1::text[])[1]::name LEFT JOIN pg_database d ON d.datname = $2
 	CROSS JOIN LATERAL (SELECT count(*) FILTER (WHERE usesysid = r.oid) AS role, count(*) FILTER (WHERE datid = d.oid AND usesysid IS NOT NULL) AS database
 		FROM pg_stat_activity WHERE r.rolconnlimit > 0 OR d.datconnlimit > 0) used
 	ORDER BY wanted.n`
 
-// registrySQL selects RegistryRows. Its last column is Abandoned.
+// abandonedSQL is true if all rows of the owner of registry row o are retained, and none of their objects exists.
+const abandonedSQL = `o.state = 'retained' AND NOT EXISTS (
+	SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid AND (
+		x.state <> 'retained'
+		OR (x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name))
+		OR (x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name))))`
+
+// registrySQL selects the RegistryRows of the roles $1 and the database $2.
 const registrySQL = `SELECT kind, name, state, coalesce(oid, 0), server_identity, control_plane, owner_uid, owner_namespace, owner_name, holder, access,
 	deletion_policy, credential_version, credential_kv_version, credential_time, superseded_time, leaked_at, imported, created_at,
-	state = 'retained' AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.control_plane = o.control_plane AND x.owner_uid = o.owner_uid
-		AND (x.state <> 'retained' OR x.kind = 'role' AND EXISTS (SELECT FROM pg_roles WHERE rolname = x.name)
-			OR x.kind = 'database' AND EXISTS (SELECT FROM pg_database WHERE datname = x.name)))
+	` + abandonedSQL + ` AS abandoned
 	FROM ` + registryTable + ` o
-	WHERE kind = 'role' AND name = ANY($1) OR kind = 'database' AND name = $2
+	WHERE (kind = 'role' AND name = ANY($1)) OR (kind = 'database' AND name = $2)
 	ORDER BY kind, name`
 
 // Values for the argument lock of facts.

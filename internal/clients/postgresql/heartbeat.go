@@ -10,8 +10,8 @@ const (
 	HeartbeatInterval = time.Minute
 	// CheckCopy caches its result for these durations.
 	successTTL, refusalTTL = 3 * HeartbeatInterval, 30 * time.Second
-	// silentBeats is how often a process must read an unchanged heartbeat before it writes its own.
-	silentBeats = 2
+	// minQuietBeats is how often a process must read an unchanged heartbeat before it writes its own.
+	minQuietBeats = 2
 )
 
 // A Heartbeat is a timestamp that the provider regularly writes to both its provider config and the
@@ -56,34 +56,38 @@ type heartbeatMonitor struct {
 type heartbeatState int
 
 const (
-	inSync       heartbeatState = iota
-	configBehind                // The provider config must store the heartbeat of the registry first.
-	restoredCopy
+	inSync       heartbeatState = iota // Beat can write Next to the registry.
+	configBehind                       // The provider config must store the heartbeat of the registry first.
+	restoredCopy                       // Another cluster wrote the heartbeat. This cluster must not change the server.
 )
 
-// state compares the registry with the stored heartbeat. takeOver is the time in the adoption
+// state compares the registry with the stored heartbeat. takeOver is zero, or the time in the adoption
 // Original/<time>, with which an administrator confirms that the original cluster is gone.
-// The first matching line applies:
-//
-//	the heartbeat in the registry is          state          Beat
-//	Last, or older (a restored registry)      inSync         writes Next
-//	Next, or known to this process            configBehind   returns it as Last
-//	of an active cluster                      restoredCopy   fails
-//	unknown, and the config has none          configBehind   returns it as Last
-//	not written after takeOver                configBehind   returns it as Last
-//	of an inactive cluster                    restoredCopy   fails
 func (m *heartbeatMonitor) state(row heartbeatRow, takeOver time.Time) heartbeatState {
-	switch {
-	case !row.beat.After(m.stored.Last):
+	if !row.beat.After(m.stored.Last) { // Normally they are equal. A restored registry has an older one.
 		return inSync
-	case row.beat.Equal(m.stored.Next), row.beat.Equal(m.seen):
+	}
+	if row.beat.Equal(m.stored.Next) || row.beat.Equal(m.seen) { // The config missed the result of a Beat, or was reverted.
 		return configBehind
-	case row.active:
+	}
+	// This cluster does not know the heartbeat. If another cluster is still writing, there is no exception.
+	if row.active {
 		return restoredCopy
-	case m.stored.Next.IsZero(), !row.writtenAt.After(takeOver):
+	}
+	nothingToCompare := m.stored.Next.IsZero() // The status of the provider config has no heartbeat.
+	takeOverConfirmed := !takeOver.IsZero() && !row.writtenAt.After(takeOver)
+	if nothingToCompare || takeOverConfirmed {
 		return configBehind
-	default:
-		return restoredCopy
+	}
+	return restoredCopy
+}
+
+// see records the heartbeat that Beat found in the registry, and counts how often it was unchanged.
+func (m *heartbeatMonitor) see(inRegistry time.Time) {
+	if inRegistry.Equal(m.seen) {
+		m.quietBeats++
+	} else {
+		m.seen, m.quietBeats = inRegistry, 0
 	}
 }
 
@@ -98,39 +102,44 @@ func (i *Instance) Beat(ctx context.Context, stored Heartbeat) (Heartbeat, error
 	defer func() { <-m.lock }()
 	m.stored = stored
 	state, inRegistry, proposed, err := i.refreshHeartbeat(ctx)
-	if err != nil {
+	if err != nil { // This includes the ErrRestoredCopy of a copy.
 		return stored, err
 	}
 	if proposed.IsZero() { // There is no registry yet.
 		return stored, nil
 	}
-	m.quietBeats++
-	if !inRegistry.Equal(m.seen) {
-		m.seen, m.quietBeats = inRegistry, 0
-	}
+	m.see(inRegistry)
 	if state == configBehind {
 		return Heartbeat{Last: inRegistry, Next: proposed}, nil
 	}
 	// Do not write right after a start, or after another process wrote. A copy from a recent backup can
 	// be in sync. If it wrote first, the original would be refused. So it gives the original time to write.
-	if m.quietBeats < silentBeats {
+	if m.quietBeats < minQuietBeats {
 		return stored, nil
 	}
-	written := false
+	written, err := i.replaceHeartbeat(ctx, inRegistry, stored.Next)
+	if err != nil {
+		return stored, err
+	}
+	if !written { // Another process of the provider was faster.
+		return stored, nil
+	}
+	m.seen = stored.Next
+	return Heartbeat{Last: stored.Next, Next: proposed}, nil
+}
+
+// replaceHeartbeat writes next to the registry, unless that has another heartbeat than old.
+func (i *Instance) replaceHeartbeat(ctx context.Context, old, next time.Time) (written bool, err error) {
 	err = i.inRegistry(ctx, func(s *session) error {
 		if err := s.hook(ctx, OpHeartbeat, s.database); err != nil {
 			return err
 		}
 		tag, err := s.conn.Exec(ctx, `INSERT INTO `+heartbeatTable+` AS h (config, beat) VALUES ($1, $2)
-			ON CONFLICT (config) DO UPDATE SET beat = excluded.beat, updated_at = now() WHERE h.beat = $3`, i.cfg.UID, stored.Next, inRegistry)
-		written = tag.RowsAffected() > 0 // Otherwise, another process of the provider was faster.
+			ON CONFLICT (config) DO UPDATE SET beat = excluded.beat, updated_at = now() WHERE h.beat = $3`, i.cfg.UID, next, old)
+		written = tag.RowsAffected() > 0
 		return i.wrap(OpHeartbeat, s.database, err)
 	})
-	if err != nil || !written {
-		return stored, err
-	}
-	m.seen = stored.Next
-	return Heartbeat{Last: stored.Next, Next: proposed}, nil
+	return written, err
 }
 
 // CheckCopy returns an ErrRestoredCopy if another cluster with the same identity uses the server.

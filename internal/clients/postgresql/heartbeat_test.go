@@ -23,7 +23,7 @@ func (h *stored) process(t *testing.T, c Config, mods ...func(*Config)) *Instanc
 // beat registry rows heartbeats, like a running provider.
 func (h *stored) beat(t *testing.T, i *Instance) {
 	t.Helper()
-	for range silentBeats + 2 {
+	for range minQuietBeats + 2 {
 		next, err := i.Beat(testContext(t), h.Heartbeat)
 		must(t, "Beat", err)
 		h.Heartbeat = next
@@ -174,14 +174,14 @@ func TestHeartbeatContinues(t *testing.T) {
 		cases := map[string]func(t *testing.T, h *stored){
 			"the result of heartbeats is not stored": func(t *testing.T, h *stored) {
 				i := h.process(t, cfg)
-				for range 2 * silentBeats {
+				for range 2 * minQuietBeats {
 					_, err := i.Beat(testContext(t), h.Heartbeat)
 					must(t, "Beat", err)
 				}
 			},
 			"two processes beat at the same time": func(t *testing.T, h *stored) {
 				one, two := h.process(t, cfg), h.process(t, cfg)
-				for range 2 * silentBeats {
+				for range 2 * minQuietBeats {
 					next, err := one.Beat(testContext(t), h.Heartbeat)
 					must(t, "Beat", err)
 					_, err = two.Beat(testContext(t), h.Heartbeat)

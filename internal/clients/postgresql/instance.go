@@ -42,7 +42,10 @@ const (
 
 // An Instance is a server with the credentials of the management role, and a pool of connections.
 // It is safe for concurrent use. Each operation calls run, which acquires a session from the pool,
-// retries after races, and releases the session. Only a session in use holds a slot of a semaphore.
+// retries after races, and releases the session.
+//
+// Slots belong to callers, not to sessions. A caller needs a slot of a semaphore to open, use or close a
+// connection. Idle sessions need none, so the field open limits the total number of connections.
 type Instance struct {
 	cfg Config
 	tls *tls.Config
@@ -52,7 +55,7 @@ type Instance struct {
 
 	mu     sync.Mutex
 	idle   []*session // Sorted by idleSince.
-	open   int        // Idle sessions and those in use.
+	open   int        // Idle sessions, plus the connections that callers open, use or close. At most MaxConnections.
 	closed bool
 
 	registryLock   chan struct{} // A semaphore for the creation of the registry.
@@ -189,7 +192,7 @@ func (i *Instance) acquire(ctx context.Context, p purpose, user Credential, data
 	}
 	s, err := i.dial(ctx, p, user, database)
 	if err != nil {
-		i.free(p)
+		i.free(i.slots[p])
 	}
 	return s, err
 }
@@ -204,8 +207,8 @@ func (i *Instance) acquireSemaphore(ctx context.Context, semaphore chan<- struct
 	}
 }
 
-// take returns an idle session to reuse, or makes room for a new one. At MaxConnections, it evicts an idle
-// session, which the caller must close. One is always idle then, because the caller's slot has no connection.
+// take returns an idle session to reuse. If none fits, it makes room for a new connection, which the
+// caller must dial. If that evicts an idle session, the caller must close it first.
 func (i *Instance) take(p purpose, database string) (reuse, evicted *session) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -219,6 +222,8 @@ func (i *Instance) take(p purpose, database string) (reuse, evicted *session) {
 		i.open++
 		return nil, nil
 	}
+	// The new connection replaces an idle one, so open does not change. One is idle, because there are
+	// only MaxConnections slots, and the caller has a slot without a connection.
 	return nil, i.popIdle(0)
 }
 
@@ -230,56 +235,63 @@ func (i *Instance) popIdle(age time.Duration) (s *session) {
 	return s
 }
 
-// release returns the caller's slot. A healthy management session returns to the pool, and any other is
-// closed. Idle sessions also time out here, without a timer, because the heartbeat uses the pool each minute.
+// release puts the session into the pool or closes it, and returns the caller's slot.
 func (i *Instance) release(s *session) {
+	slot := i.slots[s.purpose]
+	pooled, timedOut := i.offerToPool(s)
+	switch {
+	case pooled && timedOut != nil:
+		i.discard(timedOut, slot)
+	case pooled:
+		<-slot
+	case s.conn.IsClosed(): // It was interrupted, so the caller has no time left to wait for the server.
+		go i.discard(s, slot)
+	default:
+		i.discard(s, slot)
+	}
+}
+
+// offerToPool makes a healthy management session idle. It then removes the oldest idle session if that has
+// timed out, and the caller must close it. No timer is needed, because the heartbeat uses the pool each minute.
+func (i *Instance) offerToPool(s *session) (pooled bool, timedOut *session) {
 	// A read-only session is not reused: it would stay read-only after a failover, or a reset of that setting.
 	healthy := !s.broken && s.totalBytes.Load() <= maxSessionBytes && !s.conn.IsClosed() && !s.server().ReadOnly
-	var toClose *session // It keeps the caller's slot until it is closed.
 	i.mu.Lock()
-	if s.purpose == management && healthy && !i.closed {
-		s.idleSince = time.Now()
-		i.idle = append(i.idle, s)
-		toClose = i.popIdle(idleTimeout) // Nil unless another session has timed out.
-	} else {
-		toClose = s
+	defer i.mu.Unlock()
+	if s.purpose != management || !healthy || i.closed {
+		return false, nil
 	}
-	i.mu.Unlock()
-	switch {
-	case toClose == nil:
-		<-i.slots[management]
-	case toClose.conn.IsClosed(): // It was interrupted, so the caller has no time left to wait for the server.
-		go i.discard(toClose)
-	default:
-		i.discard(toClose)
-	}
+	s.idleSince = time.Now()
+	i.idle = append(i.idle, s)
+	return true, i.popIdle(idleTimeout)
 }
 
 // closeIdle closes the idle sessions. It holds a slot while it closes one.
 func (i *Instance) closeIdle() {
+	slot := i.slots[management]
 	for {
-		i.slots[management] <- struct{}{}
+		slot <- struct{}{}
 		i.mu.Lock()
 		s := i.popIdle(0)
 		i.mu.Unlock()
 		if s == nil {
-			<-i.slots[management]
+			<-slot
 			return
 		}
-		i.discard(s)
+		i.discard(s, slot)
 	}
 }
 
-// discard closes a session and returns its slot.
-func (i *Instance) discard(s *session) {
+// discard closes a session, and then returns the caller's slot.
+func (i *Instance) discard(s *session, slot <-chan struct{}) {
 	s.close()
-	i.free(s.purpose)
+	i.free(slot)
 }
 
-// free returns the slot of a connection that does not exist any more.
-func (i *Instance) free(p purpose) {
+// free stops counting a connection that was closed or could not be opened, and returns the caller's slot.
+func (i *Instance) free(slot <-chan struct{}) {
 	i.mu.Lock()
 	i.open--
 	i.mu.Unlock()
-	<-i.slots[p]
+	<-slot
 }

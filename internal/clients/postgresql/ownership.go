@@ -19,7 +19,7 @@ type Owner struct {
 	UID             string
 	Namespace, Name string
 	// Holder is the uid of the PGDatabase or PGLogin itself. It equals UID if there is no composite.
-	// This file never compares holders. A deletion does: only the holder can drop or retain the object.
+	// A different holder is still the same owner, but only the holder can drop or retain the object.
 	Holder string
 }
 
@@ -135,7 +135,7 @@ type Decision struct {
 	Adopt bool
 	// Recreate is true if an administrator allows a new object instead of the lost one.
 	Recreate bool
-	// Protected is true if the object cannot be adopted.
+	// Protected is true if no adoption can apply, for example to an unregistered superuser.
 	Protected bool
 }
 
@@ -174,12 +174,12 @@ type ownershipInput struct {
 	Row            *RegistryRow // Nil if there is none.
 	OID            uint32       // That of the object on the server, or 0 if it does not exist.
 	ServerIdentity string       // The system identifier, or empty if it cannot be read.
-	// Proven is true if the provider created a database whose OID is not registered yet. The proof is
-	// that the registered role owns it.
-	Proven bool
-	// Protected is true for system databases, templates, roles with special privileges, and roles that
+	// OwnedByRegisteredRole is true for a database whose owner role is registered for the same Owner. That proves
+	// that the provider created it, even if an interruption after CREATE DATABASE left its row without an OID.
+	OwnedByRegisteredRole bool
+	// Sensitive is true for system databases, templates, roles with special privileges, and roles that
 	// are unrelated to the database. They can only be adopted if they match their row.
-	Protected bool
+	Sensitive bool
 	// System is true if PostgreSQL or the provider uses a database with this name.
 	System bool
 	// CanConnect is true for a role without special privileges that can connect to the database. If
@@ -190,7 +190,7 @@ type ownershipInput struct {
 func (f *Facts) input(k Kind, r Reservation) ownershipInput {
 	in := ownershipInput{Reservation: r, Kind: k, ServerIdentity: f.Server.Identity}
 	if k == KindRole {
-		in.Name, in.Row, in.Protected = f.names.Role, f.RoleRow, f.protectedRole
+		in.Name, in.Row, in.Sensitive = f.names.Role, f.RoleRow, f.protectedRole
 		if f.Role != nil {
 			in.OID, in.CanConnect = f.Role.OID, f.Role.CanConnect && len(f.Role.Privileges) == 0
 		}
@@ -198,9 +198,9 @@ func (f *Facts) input(k Kind, r Reservation) ownershipInput {
 	}
 	in.Name, in.Row, in.System = f.names.Database, f.DatabaseRow, f.systemDatabase
 	if d, roleRow := f.Database, f.RoleRow; d != nil {
-		in.OID, in.Protected = d.OID, d.Template || in.System
+		in.OID, in.Sensitive = d.OID, d.Template || in.System
 		sameOwner := in.Row != nil && roleRow != nil && roleRow.Owner == in.Row.Owner
-		in.Proven = sameOwner && roleRow.OID == d.OwnerOID && roleRow.ServerIdentity == in.ServerIdentity
+		in.OwnedByRegisteredRole = sameOwner && roleRow.OID == d.OwnerOID && roleRow.ServerIdentity == in.ServerIdentity
 	}
 	return in
 }
@@ -251,13 +251,24 @@ func (f *Facts) WouldCreate(k Kind, r Reservation) bool {
 		!slices.ContainsFunc(r.AdoptionRules.Adoptions, func(a Adoption) bool { return a.Database == r.Database && a.To == r.Owner.Key() })
 }
 
-// decide compares the object with its row. The first case that matches applies.
+// decide compares the object with its row. The first line that matches applies. The result is Adoptable
+// if an administrator allows the adoption, and the object is not Protected.
+//
+//	row                          object                      Ownership
+//	none, or of another owner    a system database           System
+//	abandoned by another owner   missing                     Free
+//	none                         missing                     Free
+//	ours, but without an OID     created by another client   NotRegistered, or Adoptable
+//	ours                         any                         Ours
+//	none                         exists                      NotRegistered, or Adoptable
+//	retained by another owner    any                         RetainedByOther, or Adoptable
+//	of another owner             any                         OwnedByOther, or Adoptable
 func (in ownershipInput) decide() Decision {
 	d := Decision{Presence: in.presence()}
 	if in.Row != nil {
 		d.RegisteredOwner = in.Row.Owner
 	}
-	d.Protected = in.Protected && (in.unregistered() || d.Presence == Replaced)
+	d.Protected = in.Sensitive && (in.unregistered() || d.Presence == Replaced)
 	allowed, recreate := in.adoptionAllowed(d.Presence)
 	d.Adopt, d.Recreate = allowed && !d.Protected, recreate
 
@@ -268,11 +279,11 @@ func (in ownershipInput) decide() Decision {
 		return Decision{Ownership: Free, Presence: Absent}
 	case in.Row == nil && in.OID == 0:
 		d.Ownership = Free
-	case in.ours() && !in.nameTaken():
+	case in.ours() && !in.takenAfterReservation():
 		d.Ownership = Ours
 	case d.Adopt:
 		d.Ownership = Adoptable
-	case in.Row == nil, in.nameTaken():
+	case in.Row == nil, in.takenAfterReservation():
 		d.Ownership = NotRegistered
 	case in.Row.State == StateRetained:
 		d.Ownership = RetainedByOther
@@ -282,8 +293,8 @@ func (in ownershipInput) decide() Decision {
 	return d
 }
 
-// nameTaken reports whether the owner reserved the name, but another client then created the object.
-func (in ownershipInput) nameTaken() bool { return in.ours() && in.unregistered() }
+// takenAfterReservation reports whether the owner reserved the name, but another client then created the object.
+func (in ownershipInput) takenAfterReservation() bool { return in.ours() && in.unregistered() }
 
 func (in ownershipInput) ours() bool { return in.Row.ownedBy(in.Owner) }
 
@@ -292,9 +303,12 @@ func (r *RegistryRow) ownedBy(o Owner) bool {
 	return r != nil && r.Owner.ControlPlane == o.ControlPlane && r.Owner.UID == o.UID
 }
 
-// unregistered reports whether an object exists that the provider did not create.
+// oidRegistered reports whether the row records an object. A row without an OID only reserves the name.
+func (in ownershipInput) oidRegistered() bool { return in.Row != nil && in.Row.OID != 0 }
+
+// unregistered reports whether an object exists that the provider has neither created nor adopted.
 func (in ownershipInput) unregistered() bool {
-	return in.OID != 0 && !in.Proven && (in.Row == nil || in.Row.OID == 0)
+	return in.OID != 0 && !in.oidRegistered() && !in.OwnedByRegisteredRole
 }
 
 // abandoned reports whether another owner retained the object, and an administrator has dropped all
@@ -311,7 +325,7 @@ func (in ownershipInput) abandoned() bool {
 // instead of a lost one.
 func (in ownershipInput) adoptionAllowed(presence Presence) (adopt, recreate bool) {
 	from := Unregistered
-	if in.Row != nil && !in.nameTaken() {
+	if in.Row != nil && !in.takenAfterReservation() {
 		from = in.Row.Owner.UID
 	}
 	for _, a := range in.AdoptionRules.Adoptions {
@@ -325,13 +339,12 @@ func (in ownershipInput) adoptionAllowed(presence Presence) (adopt, recreate boo
 }
 
 func (in ownershipInput) presence() Presence {
-	registered := in.Row != nil && in.Row.OID != 0
 	switch {
-	case in.OID == 0 && registered:
+	case in.OID == 0 && in.oidRegistered():
 		return Lost
 	case in.OID == 0:
 		return Absent
-	case registered && (in.Row.OID != in.OID || in.onOtherServer()):
+	case in.oidRegistered() && (in.Row.OID != in.OID || in.onOtherServer()):
 		return Replaced
 	default:
 		return Present

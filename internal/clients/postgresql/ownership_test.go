@@ -55,7 +55,7 @@ func TestDecide(t *testing.T) {
 			want: Decision{Ownership: Ours, Presence: Present, RegisteredOwner: self},
 		},
 		"created, but the OID is not recorded": {
-			in:   ownershipInput{Row: row(self, 0, StateReserved), OID: 7, Proven: true},
+			in:   ownershipInput{Row: row(self, 0, StateReserved), OID: 7, OwnedByRegisteredRole: true},
 			want: Decision{Ownership: Ours, Presence: Present, RegisteredOwner: self},
 		},
 		"created by another client after the reservation": {
@@ -84,7 +84,7 @@ func TestDecide(t *testing.T) {
 			want: Decision{Ownership: Ours, Presence: Replaced, RegisteredOwner: self, Adopt: true},
 		},
 		"replaced by a protected object": {
-			in:   ownershipInput{Row: row(self, 7, StateCreated), OID: 8, Reservation: adoption("self"), Protected: true},
+			in:   ownershipInput{Row: row(self, 7, StateCreated), OID: 8, Reservation: adoption("self"), Sensitive: true},
 			want: Decision{Ownership: Ours, Presence: Replaced, RegisteredOwner: self, Protected: true},
 		},
 		"same OID on another server": {
@@ -170,15 +170,15 @@ func TestDecide(t *testing.T) {
 			want: Decision{Ownership: Adoptable, Presence: Present, Adopt: true},
 		},
 		"protected objects cannot be adopted": {
-			in:   ownershipInput{OID: 7, Reservation: adoption(Unregistered), Protected: true},
+			in:   ownershipInput{OID: 7, Reservation: adoption(Unregistered), Sensitive: true},
 			want: Decision{Ownership: NotRegistered, Presence: Present, Protected: true},
 		},
 		"database of the provider": {
-			in:   ownershipInput{System: true, Protected: true, Reservation: adoption(Unregistered)},
+			in:   ownershipInput{System: true, Sensitive: true, Reservation: adoption(Unregistered)},
 			want: Decision{Ownership: System, Presence: Absent, Protected: true},
 		},
 		"database of a tenant that the provider config names later": {
-			in:   ownershipInput{Row: row(self, 7, StateCreated), OID: 7, System: true, Protected: true},
+			in:   ownershipInput{Row: row(self, 7, StateCreated), OID: 7, System: true, Sensitive: true},
 			want: Decision{Ownership: Ours, Presence: Present, RegisteredOwner: self},
 		},
 		"retained and dropped": {

@@ -143,18 +143,22 @@ type RegisteredLogin struct {
 	Roles []string
 }
 
-// loginsSQL selects the logins of the databases that control plane $1 manages.
-const loginsSQL = `SELECT login.control_plane, login.owner_uid, login.owner_namespace, login.owner_name, login.holder,
-		db.name, db.holder, array_agg(login.name ORDER BY login.name)
-	FROM ` + registryTable + ` db JOIN pg_database d ON d.datname = db.name
-	JOIN ` + registryTable + ` login USING (owner_namespace, owner_name) JOIN pg_roles r ON r.rolname = login.name AND r.oid = login.oid
-	WHERE db.kind = 'database' AND db.state = 'created' AND db.control_plane = $1
-		AND login.kind = 'role' AND login.holder <> login.owner_uid -- It has a composite.
-		AND r.oid <> d.datdba AND login.holder NOT IN (SELECT holder FROM ` + registryTable + ` WHERE kind = 'database') -- It is not a role of a PGDatabase.
-		-- It has the owner of the database. Or it can connect, and its own owner has no database any more: db was taken over from that owner.
-		AND (login.owner_uid = db.owner_uid OR (has_database_privilege(r.oid, d.oid, 'CONNECT')
-			AND login.owner_uid NOT IN (SELECT owner_uid FROM ` + registryTable + ` WHERE kind = 'database')))
-	GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY 8`
+// loginsSQL selects the additional logins of the databases that control plane $1 manages. The registry
+// does not link a login to its database, so the query matches the namespace and name of their composites.
+const loginsSQL = `WITH databases AS NOT MATERIALIZED (SELECT * FROM ` + registryTable + ` WHERE kind = 'database'),
+	additional_logins AS (SELECT entry.* FROM ` + registryTable + ` entry JOIN pg_roles r ON r.rolname = entry.name AND r.oid = entry.oid
+		WHERE kind = 'role'
+			AND holder <> owner_uid -- The role belongs to a composite.
+			AND holder NOT IN (SELECT holder FROM databases)) -- Its holder is not the PGDatabase of a registered database.
+	SELECT login.control_plane, login.owner_uid, login.owner_namespace, login.owner_name, login.holder,
+		db.name, db.holder, array_agg(login.name ORDER BY login.name) AS roles
+	FROM databases db JOIN pg_database d ON d.datname = db.name JOIN additional_logins login USING (owner_namespace, owner_name)
+	WHERE db.state = 'created' AND db.control_plane = $1 AND login.oid <> d.datdba AND (
+		-- The login and the database belong to the same composite.
+		login.owner_uid = db.owner_uid
+		-- Or the database was taken over from the login's composite, which now has none, and the login can still connect.
+		OR (login.owner_uid NOT IN (SELECT owner_uid FROM databases) AND has_database_privilege(login.oid, d.oid, 'CONNECT')))
+	GROUP BY 1, 2, 3, 4, 5, 6, 7 ORDER BY roles`
 
 // Logins returns the additional logins that the provider has created for composites with a database.
 func (i *Instance) Logins(ctx context.Context, controlPlane string) ([]RegisteredLogin, error) {

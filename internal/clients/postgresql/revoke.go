@@ -124,35 +124,37 @@ const (
 		AND pg_has_role(r.oid, $1::oid, 'MEMBER') AND NOT r.rolsuper AND NOT r.rolcreaterole`
 	// startingSessionsSQL selects the sessions of a database that have passed the check of LOGIN, but
 	// do not show their role yet. The server locks the database for them until then, and a client can
-	// prolong this with post_auth_delay. $2 limits the result to these PIDs, unless it is null.
+	// prolong this with post_auth_delay.
 	startingSessionsSQL = `SELECT pid FROM pg_locks l JOIN pg_database d ON l.classid = d.tableoid AND l.objid = d.oid
-		WHERE datname = $1 AND mode = 'RowExclusiveLock' AND coalesce(pid = ANY($2::int[]), true)
+		WHERE datname = $1 AND mode = 'RowExclusiveLock'
 		AND pid IS NOT NULL AND NOT EXISTS (SELECT FROM pg_stat_activity a WHERE a.pid = l.pid AND usesysid IS NOT NULL)`
 )
 
 // drain ends the sessions of a role without LOGIN until there are none. Sessions that were starting when
 // it lost LOGIN do not show their role yet, so drain waits for them, and ends them after startupTimeout.
 func (i *Instance) drain(ctx context.Context, r Reservation) error {
-	var starting []int32 // The first attempt finds the PIDs of all starting sessions. Later ones keep those that are still starting.
-	start := time.Now()
+	var awaited []int32 // The PIDs that were starting at the first attempt, and still are.
+	firstAttempt, start := true, time.Now()
 	attempt := func(s *session) error {
-		pids, err := collect(ctx, s, r.Role, startingSessionsSQL, []any{r.Database, starting}, pgx.RowTo[int32])
+		starting, err := collect(ctx, s, r.Role, startingSessionsSQL, []any{r.Database}, pgx.RowTo[int32])
 		if err != nil {
 			return err
 		}
-		firstAttempt := starting == nil
+		if !firstAttempt { // Ignore newer sessions: they cannot be of this role, because it has no LOGIN.
+			starting = slices.DeleteFunc(starting, func(pid int32) bool { return !slices.Contains(awaited, pid) })
+		}
 		overdue := !firstAttempt && time.Since(start) > startupTimeout
-		if overdue && len(pids) > 0 {
-			if err := s.exec(ctx, OpEndSessions, r.Role, "SELECT pg_terminate_backend(unnest($1::int[]))", pids); err != nil {
+		if overdue && len(starting) > 0 {
+			if err := s.exec(ctx, OpEndSessions, r.Role, "SELECT pg_terminate_backend(unnest($1::int[]))", starting); err != nil {
 				return err
 			}
 		}
-		starting = pids
+		awaited, firstAttempt = starting, false
 		f, err := s.facts(ctx, r.Names, noLock)
 		if err != nil || f.Role == nil {
 			return err
 		}
-		if !f.Role.HasAccess() && len(starting) == 0 {
+		if !f.Role.HasAccess() && len(awaited) == 0 {
 			return nil
 		}
 		if err := s.endSessions(ctx, f, ownSessionsSQL); err != nil {
@@ -180,23 +182,28 @@ func (s *session) endSessions(ctx context.Context, f *Facts, query string) error
 	return s.exec(ctx, OpEndSessions, f.names.Role, "SELECT pg_terminate_backend(pid) FROM ("+query+") s", f.Role.OID)
 }
 
-// predecessorsSQL selects the roles with access to database $1 that its adoption must revoke. db is the
-// registry row of the database, and o that of a role. In a row, holder is the UID of the PGDatabase or
-// PGLogin, and owner_uid that of its composite. Without a composite, the two are equal.
-const predecessorsSQL = `SELECT o.name, o.owner_uid FROM ` + registryTable + ` db JOIN pg_database d ON d.datname = db.name
-	JOIN ` + registryTable + ` o ON o.kind = 'role' AND o.control_plane = db.control_plane AND o.owner_namespace = db.owner_namespace
-	JOIN pg_roles r ON r.rolname = o.name AND r.oid = o.oid
-	-- The role has the same owner, or is a retained PGLogin without a composite. It has access, and is not a role of another PGDatabase.
-	WHERE db.kind = 'database' AND db.name = $1 AND (o.owner_uid = db.owner_uid OR (o.state = 'retained' AND o.owner_uid = o.holder))
-		AND (pg_has_role(r.oid, d.datdba, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(d.datacl) WHERE pg_has_role(r.oid, grantee, 'MEMBER')))
-		AND NOT EXISTS (SELECT FROM ` + registryTable + ` x WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_uid = o.owner_uid AND x.holder = o.holder)
-		-- The registry does not say which database a retained PGLogin belongs to. It counts for this one if it is a
-		-- member of the owner role, or has access to no other database of the namespace.
-		AND (o.owner_uid = db.owner_uid OR pg_has_role(r.oid, d.datdba, 'MEMBER') OR NOT EXISTS (
-			SELECT FROM ` + registryTable + ` x JOIN pg_database xd ON xd.datname = x.name
-			WHERE x.kind = 'database' AND x.name <> db.name AND x.owner_namespace = o.owner_namespace
-				AND (pg_has_role(r.oid, xd.datdba, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(xd.datacl) WHERE pg_has_role(r.oid, grantee, 'MEMBER')))))
-	ORDER BY o.name`
+// predecessorsSQL selects the roles with access to database $1 that its adoption must revoke. In a registry
+// row, holder is the UID of the PGDatabase or PGLogin, and owner_uid that of its composite. Without a
+// composite, the two are equal.
+const predecessorsSQL = `WITH adopted AS (SELECT * FROM ` + registryTable + ` WHERE kind = 'database' AND name = $1),
+	other_databases AS (SELECT * FROM ` + registryTable + ` WHERE kind = 'database' AND name <> $1),
+	-- Each pair of a role and a database that it has access to: through the owner role, or through a grant.
+	access AS NOT MATERIALIZED (SELECT r.rolname, r.oid, d.datname, pg_has_role(r.oid, d.datdba, 'MEMBER') AS member_of_owner
+		FROM pg_roles r, pg_database d
+		WHERE pg_has_role(r.oid, d.datdba, 'MEMBER') OR EXISTS (SELECT FROM aclexplode(d.datacl) WHERE pg_has_role(r.oid, grantee, 'MEMBER'))),
+	-- The registered roles of the namespace with access to the adopted database, except those of other PGDatabases.
+	candidates AS (SELECT entry.*, access.member_of_owner, entry.owner_uid = adopted.owner_uid AS same_owner
+		FROM adopted JOIN ` + registryTable + ` entry USING (control_plane, owner_namespace)
+		JOIN access ON access.rolname = entry.name AND access.oid = entry.oid AND access.datname = adopted.name
+		WHERE entry.kind = 'role' AND (entry.owner_uid, entry.holder) NOT IN (SELECT owner_uid, holder FROM other_databases))
+	-- Roles that are registered for the same owner as the database.
+	SELECT name, owner_uid FROM candidates WHERE same_owner
+	UNION
+	-- Retained PGLogins without a composite. The registry does not say which database they belong to. They count
+	-- for this one if they are members of its owner role, or have access to no other database of the namespace.
+	SELECT name, owner_uid FROM candidates c WHERE state = 'retained' AND owner_uid = holder AND (member_of_owner OR NOT EXISTS (
+		SELECT FROM other_databases other JOIN access ON access.datname = other.name WHERE access.oid = c.oid AND other.owner_namespace = c.owner_namespace))
+	ORDER BY name`
 
 // RevokePredecessor revokes and returns the logins of the previous owner, before an owner with another
 // name adopts the database. The owner role and its second login keep their access within a namespace.
