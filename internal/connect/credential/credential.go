@@ -76,7 +76,7 @@ type ServerInfo struct {
 }
 
 // A Credential is an API key for an on-call server, with the state that the provider needs to
-// manage it. The state is stored as JSON, so renaming a field needs a tag with its stored name.
+// manage it. The state is stored as JSON, with the names of these fields.
 type Credential struct {
 	Owner Owner
 	ServerInfo
@@ -124,10 +124,10 @@ type Credential struct {
 	// MayHaveStrayKeys is set before an API key is requested, because a lost response leaves a key
 	// with an unknown ID. Such keys have an ID greater than StrayKeysAbove and must be revoked.
 	MayHaveStrayKeys bool
-	StrayKeysAbove   int64 `json:"LastKeyID"`
+	StrayKeysAbove   int64
 	// TriedAdminSecret is set only while the provider is LockedOut. It identifies the version of the
 	// Secret with the administrator's key that was tried, or says that there was none.
-	TriedAdminSecret string `json:"RejectedKeyVersion"`
+	TriedAdminSecret string
 
 	// version of the Secret, or empty if the credential is not stored yet.
 	version string
