@@ -130,7 +130,7 @@ func (c *command) runPurge(ctx context.Context, finder *retained.Finder, ownerOr
 			return fmt.Errorf("cannot delete %s: %w", item, err)
 		}
 		dataRemains = dataRemains || roleKept
-		// A role that is needed elsewhere stays. An item of another kind counts as deleted even then.
+		// Removing a database also drops its role, unless that is needed elsewhere. The database is gone in both cases.
 		if itemKept := roleKept && item.Kind == retained.KindRole; !itemKept {
 			c.printf("Deleted %s.\n", item)
 		}

@@ -33,7 +33,7 @@
 //   - CREATE DATABASE cannot run in a transaction, so a database can exist while its row has no OID.
 //     The provider accepts that database as its own if the registered role owns it. This is safe,
 //     because a tenant cannot create it: neither that role nor the logins that are its members have
-//     CREATEDB. Only a management role or a superuser can.
+//     CREATEDB. Only a superuser can, or a member with CREATEDB, such as a management role.
 //   - CREATE DATABASE runs under an advisory lock. Otherwise one process of the provider could create
 //     the database after another process has deleted its row.
 //   - A new database does not allow connections until PUBLIC has lost its privileges. After an

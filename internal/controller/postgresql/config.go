@@ -112,17 +112,18 @@ func syncRegistry(ctx context.Context, i *postgresql.Instance, c *connect.Postgr
 	if !h.Next.IsZero() { // It is zero until the first database creates the registry.
 		statusOf(c.Object).Heartbeat = &v1alpha1.Heartbeat{Last: metav1.NewMicroTime(h.Last), Next: metav1.NewMicroTime(h.Next)}
 	}
-	change, err := i.AcceptChange(ctx, commonv1alpha1.Adopted(c.Server.Adoptions, commonv1alpha1.AdoptionFromServer))
+	acceptedIDs := commonv1alpha1.Adopted(c.Server.Adoptions, commonv1alpha1.AdoptionFromServer)
+	unaccepted, err := i.AcceptChange(ctx, acceptedIDs)
 	if err != nil {
 		return err
 	}
 	s := &statusOf(c.Object).Server
-	if change.ID == "" { // No change is left to accept.
+	if unaccepted.ID == "" {
 		s.Change = nil
 		return nil
 	}
-	s.Change = &v1alpha1.ServerChange{From: commonv1alpha1.AdoptionFromServer + change.ID, Databases: change.Databases, Roles: change.Roles}
-	if !change.OtherServer { // Only single databases or roles are affected.
+	s.Change = &v1alpha1.ServerChange{From: commonv1alpha1.AdoptionFromServer + unaccepted.ID, Databases: unaccepted.Databases, Roles: unaccepted.Roles}
+	if !unaccepted.OtherServer { // Only single databases or roles are affected.
 		return nil
 	}
 	return fmt.Errorf("%w. If it has the data that applications must use, add `- from: %s` under spec.adoptions", postgresql.ErrServerChanged, s.Change.From)
@@ -138,11 +139,11 @@ func ChangeAccepted(u event.UpdateEvent) bool {
 // if its read fails.
 func (p *prober) readRetainedAndWarnings(ctx context.Context, i *postgresql.Instance, s *v1alpha1.ServerObservation, restoredCopy bool) {
 	// A database is retained if the registry marks it so, or if its PGDatabase no longer exists.
-	existing := p.existingUIDs
+	listExistingUIDs := p.existingUIDs
 	if p.SomeNamespaces || restoredCopy {
-		existing = nil // This provider may not see all PGDatabases, so only the mark counts.
+		listExistingUIDs = nil // This provider may not see all PGDatabases, so only the mark counts.
 	}
-	if retained, err := i.CountRetained(ctx, p.ControlPlane, existing); err == nil {
+	if retained, err := i.CountRetained(ctx, p.ControlPlane, listExistingUIDs); err == nil {
 		s.RetainedDatabases = retained
 	}
 	if warnings, err := i.Warnings(ctx); err == nil {

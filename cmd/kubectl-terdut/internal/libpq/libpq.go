@@ -164,7 +164,7 @@ func (l *Login) Connect(ctx context.Context) (*pgx.Conn, error) {
 	cfg.Password = cmp.Or(l.password, cfg.Password)
 	cfg.ConnectTimeout = cmp.Or(cfg.ConnectTimeout, connectTimeout)
 	cfg.DefaultQueryExecMode = pgx.QueryExecModeExec // Prepared statements would stay in a connection pooler.
-	// The driver would send settings that only libpq knows to the server.
+	// Keep only a non-empty "options". The driver would send the others to the server, but only libpq knows them.
 	maps.DeleteFunc(cfg.RuntimeParams, func(key, value string) bool { return key != "options" || value == "" })
 	cfg.RuntimeParams["application_name"], cfg.RuntimeParams["client_encoding"] = applicationName, "UTF8"
 	if address := l.settings["hostaddr"]; address != "" {

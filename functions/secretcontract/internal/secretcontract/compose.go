@@ -63,7 +63,7 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 	}
 
 	out := &composite.Composition{Resources: b.Resources}
-	if c.Ready() { // The check has a current result.
+	if hasCurrentResult := c.Ready(); hasCurrentResult { // Ready includes that the check has the rules of the contract.
 		out.Ready = c.Conditions.AreTrue(secretsv1alpha1.TypeSatisfied) && provisioned.Status == corev1.ConditionTrue
 		out.Conditions, out.Status = resultConditions(c, provisioned), resultStatus(b, p)
 		out.MaxTTL = composite.ReadyTTL // A contract can be unsatisfied for days.

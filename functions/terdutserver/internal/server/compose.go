@@ -33,7 +33,9 @@ func Compose(in composite.Input) (*composite.Composition, error) {
 func report(b *composite.Builder, ready bool, cause composite.Condition, status any, conditions []composite.Condition) *composite.Composition {
 	out := &composite.Composition{Resources: b.Resources, Requirements: b.Requirements, Ready: ready, Status: b.Encode(status).AsMap()}
 	out.Conditions = append(slices.Clone(conditions), composite.Availability(ready, cause))
+	// Users see the generation of the subject: the claim if there is one, or else the composite resource.
 	out.Status["observedGeneration"] = composite.ObservedGeneration(b.Composite, b.Subject, ready)
+	// Crossplane writes the status before the conditions, so a new status waits until its conditions are stored.
 	out.KeepStatusWhileConditionsChange(b.Composite, b.Subject)
 	return out
 }

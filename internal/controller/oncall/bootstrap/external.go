@@ -18,9 +18,9 @@ import (
 	"github.com/ryuvia/provider-terdut/internal/controller/setup"
 )
 
-// A Bootstrap deals with three API keys. The result is the account's key (cred.Token). Creating it
-// needs one of the other two: the key of the server's first user (cred.FirstUserToken), or the
-// administrator's key from the Secret that adminKeySecretRef names.
+// A Bootstrap deals with three API keys. The result is the account's key (cred.Token). Except in a
+// rotation, creating it needs one of the other two: the key of the server's first user
+// (cred.FirstUserToken), or the administrator's key from the Secret in adminKeySecretRef.
 //
 // To get the account's key, acquireKey tries the credential of a deleted Bootstrap, a stored key of
 // the first user, and the administrator's key, in this order. Last, it tries to create the first

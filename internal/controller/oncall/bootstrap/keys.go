@@ -19,8 +19,9 @@ import (
 //	stray    a key that the server created, but whose response was lost, so its id is unknown
 //
 // Before a request that creates a key, requestKey (or createAccount in account.go) stores the flag
-// MayHaveStrayKeys, and the highest existing id as StrayKeysAbove. The flag is cleared if that
-// request has a definite result. Otherwise it stays set until the stray keys are revoked.
+// MayHaveStrayKeys, and the highest existing id as StrayKeysAbove. The flag is cleared if a first
+// attempt has a definite result and leaves no unknown key. Otherwise it stays set until the stray keys
+// are revoked.
 
 // rotate replaces the current key with a new one. observed is the list of keys from Observe.
 func (e *external) rotate(ctx context.Context, mg *v1alpha1.Bootstrap, observed terdut.KeyList) error {

@@ -133,7 +133,7 @@ func (e *external[T]) findOwn(mg T, f facts) (*Item, error) {
 //	yes  none or current  that id, even if a user has renamed it
 //	yes  stale            that id and the name in the binding
 //	no   current          the name and detail in the binding (a create was interrupted)
-//	no   none or stale    the name and detail in the spec, but only if a team has a single item
+//	no   none or stale    the name and detail in the spec, but only for a kind with one item per team
 //
 // Only the first row can match the item of a sibling.
 func (e *external[T]) isOwn(i Item, externalID int64, b *binding, f facts) bool {

@@ -107,10 +107,10 @@ func (n *integrations) checkExisting(own *child.Item) (replace bool, err error) 
 		n.replaced = own
 		return true, nil
 	}
-	// The webhook is not lost, so a Secret without URL and key is only reserved. For example, a create
-	// was interrupted before it stored the webhook, and a user has then set the external name.
-	onlyReserved := !n.secret.complete
-	return onlyReserved, nil
+	// The webhook is not lost, so a Secret without URL and key was not written for this integration.
+	// For example, a create was interrupted before it stored the webhook, and a user then set the external name.
+	neverStored := !n.secret.complete
+	return neverStored, nil
 }
 
 func (n *integrations) Create(ctx context.Context) (child.Item, error) {

@@ -138,8 +138,8 @@ func (o *ownedAPI) ReadObject(ctx context.Context, object openbao.Object) (openb
 	return s, o.recordError(err)
 }
 
-// readAndCheckMark returns the settings of an object without its mark, and sets markOutdated. It
-// fails if the mark does not allow this managed resource to delete or change the object.
+// readAndCheckMark returns the settings of an object without its mark. Unless the managed resource
+// only observes, it fails if the mark does not allow the deletion or change. For a change, it sets markOutdated.
 func (o *ownedAPI) readAndCheckMark(ctx context.Context, object openbao.Object) (openbao.Settings, error) {
 	s, err := o.API.ReadObject(ctx, object)
 	if err != nil {

@@ -37,6 +37,9 @@ import (
 //	superseded  the next one is delivered, and the role has a deadline: the end of the overlap
 //	revoked     the role has neither LOGIN nor a session, and its password is expired
 //
+// The registry is the provider's table on the server. A RoleRow is the row of one role in it, and a
+// Reservation has the names of both roles and their owning object.
+//
 // Each state follows from the server and the Secrets, so a reconcile can be interrupted anywhere.
 // GatherCredentials reads them, and Facts.dueTransition finds the next step. act.go runs it.
 //
